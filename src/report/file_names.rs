@@ -19,6 +19,7 @@ pub(crate) const TAKEOVERS_FILE: &str = "data/takeovers.csv";
 pub(crate) const TARGETS_FILE: &str = "data/targets.csv";
 pub(crate) const TIMELINE_FILE: &str = "data/timeline.csv";
 
+pub(crate) const CAPACITY_CHART: &str = "capacity";
 pub(crate) const DELIVERY_TIME_CHART: &str = "delivery-time";
 pub(crate) const FIRST_RUN_CHART: &str = "first-run";
 pub(crate) const LOSSES_CHART: &str = "undelivered-causes";
@@ -30,6 +31,7 @@ pub(crate) const SERVER_LOAD_CHART: &str = "server-load";
 pub(crate) const SITE_CHART: &str = "site";
 pub(crate) const TIME_SPENT_CHART: &str = "time-spent";
 pub(crate) const TIMELINE_CHART: &str = "timeline";
+pub(crate) const USE_CHART: &str = "use";
 
 /// Follows a chart's name, with a number, in the file names of its further parts.
 pub(crate) const PART_SUFFIX: &str = "-part";
@@ -75,3 +77,6 @@ pub(crate) fn study_charts<'m>(metrics: impl Iterator<Item = &'m str>) -> Vec<St
 /// The names of all charts that a failure analysis may have.
 pub(crate) const FAILOVER_CHARTS: [&str; 4] =
     [SITE_CHART, PROPOSED_SITE_CHART, RANKING_CHART, TIMELINE_CHART];
+
+/// The charts that a report of `plan` may have.
+pub(crate) const PLAN_CHARTS: [&str; 3] = [SITE_CHART, CAPACITY_CHART, USE_CHART];

@@ -10,6 +10,13 @@ pub(crate) struct Equipment {
     pub(crate) channels: u32,
 }
 
+impl Equipment {
+    /// Counts all lines and channels.
+    pub(crate) const fn total(self) -> u32 {
+        self.lines + self.channels
+    }
+}
+
 /// The lines of a server, or the channels of a trunk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct PartSize {

@@ -9,8 +9,8 @@ use super::output_folder::OutputFolder;
 use super::proposed_file;
 use crate::report::file_names::{
     COMPARED_TIMELINE_FILE, COMPARISON_FILE, FAILOVER_CHARTS, FAILURES_FILE, OUTAGES_FILE,
-    RUNS_FILE, SERVERS_FILE, SITE_CHART, SUMMARY_FILE, SUMMARY_JSON_FILE, TARGETS_FILE,
-    TIMELINE_FILE, is_file_of_chart, study_charts,
+    PLAN_CHARTS, RUNS_FILE, SERVERS_FILE, SITE_CHART, SUMMARY_FILE, SUMMARY_JSON_FILE,
+    TARGETS_FILE, TIMELINE_FILE, is_file_of_chart, study_charts,
 };
 use crate::report::page;
 
@@ -37,6 +37,9 @@ impl Outputs {
         if self != Self::Runs {
             names.push(SUMMARY_JSON_FILE.to_owned());
             names.extend(tables(&manifest.request).iter().map(|&name| name.to_owned()));
+            if let (Request::Plan, [file]) = (&manifest.request, &manifest.files[..]) {
+                names.push(proposed_file::name_in_report(&file.name).to_owned());
+            }
         }
         if let Self::Report(converted) = self {
             names.push(page::FILE.to_owned());
@@ -73,7 +76,7 @@ fn existing_charts(folder: &Path, request: &Request, converted: Option<&str>) ->
     let charts = match request {
         Request::Compare(study) => study_charts(study.metric_names()),
         Request::Failover => FAILOVER_CHARTS.map(str::to_owned).into(),
-        Request::Plan => vec![SITE_CHART.to_owned()],
+        Request::Plan => PLAN_CHARTS.map(str::to_owned).into(),
     };
     // Checking any name finds a file that is in the way of the folder itself.
     let mut names = vec![format!("charts/{SITE_CHART}.svg")];

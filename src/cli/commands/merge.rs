@@ -45,7 +45,7 @@ const MAX_MISSING_LISTED: usize = 10;
 /// Show a saved study, or combine its shards from several machines
 ///
 /// Writes summary.json and the tables into the folder, exactly as the study's command does on one machine. Missing
-/// runs are listed, and shards that contradict each other are rejected. For `faxsim failover`, also tries the remedies.
+/// runs are listed, and shards that contradict each other are rejected.
 /// The runs of another model revision are shown, and never changed.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]

@@ -12,7 +12,6 @@ use crate::cli::exit::{Exit, Failure};
 use crate::report::model::Report;
 use crate::report::screen::{Screen, wrap};
 use crate::report::{format, page};
-use crate::sizing::report::summary::Summary;
 
 /// The width of a pipe, and of a terminal that does not tell its own.
 const DEFAULT_WIDTH: u16 = 100;
@@ -32,13 +31,9 @@ pub(in crate::cli) fn render(report: &Report, shows_all: bool, folder: Option<&P
     Screen { width: width().into(), shows_all, page: page.as_deref() }.render(report)
 }
 
-/// Lays out `summary` for the terminal. Its first next step is the page in the folder `report`.
-pub(in crate::cli) fn render_summary(mut summary: Summary, report: Option<&Path>) -> String {
-    if let Some(folder) = report {
-        let page = folder.join(page::FILE);
-        summary.next_steps.insert(0, format!("The report is {}.", page.display()));
-    }
-    summary.render(width().into())
+/// Lays out the start of `report`, which [`render`] repeats.
+pub(in crate::cli) fn render_opening(report: &Report) -> String {
+    Screen { width: width().into(), shows_all: false, page: None }.render_opening(report)
 }
 
 /// Prints `message` to standard error, ignoring write errors. On a terminal its first line is wrapped.

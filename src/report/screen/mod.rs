@@ -23,19 +23,31 @@ pub(crate) struct Screen<'a> {
 }
 
 impl Screen<'_> {
-    /// Returns the text with ANSI styles.
-    pub(crate) fn render(self, report: &Report) -> String {
+    /// Returns the verdict, the context and the first block, with which the text of [`Self::render`] starts.
+    pub(crate) fn render_opening(self, report: &Report) -> String {
+        join_blocks(&self.paragraphs(report, 1))
+    }
+
+    /// Returns the lines of the verdict with its context, and those of so many `blocks` of the answer.
+    fn paragraphs(self, report: &Report, blocks: usize) -> Vec<Vec<String>> {
         let width = self.width;
         let mut paragraphs = vec![
             [verdict_lines(&report.verdict, report.tone, width), wrap(&report.context, width)]
                 .concat(),
         ];
-        for block in &report.answer {
+        for block in report.answer.iter().take(blocks) {
             paragraphs.push(match block {
                 Block::Table(table) => table.render(width),
                 _ => self.detail_lines(block),
             });
         }
+        paragraphs
+    }
+
+    /// Returns the text with ANSI styles.
+    pub(crate) fn render(self, report: &Report) -> String {
+        let width = self.width;
+        let mut paragraphs = self.paragraphs(report, usize::MAX);
         let mut ending: Vec<_> =
             report.warnings.iter().flat_map(|sentence| wrap(&warning(sentence), width)).collect();
         let mut sentences = Vec::from_iter(report.next_step.clone());

@@ -82,32 +82,6 @@ impl Scenario {
         self.reactions.health_check == CheckDepth::Service && !self.is_ideal_pool()
     }
 
-    /// Returns this scenario with failover and a service check.
-    pub(crate) fn with_service_check(&self) -> Self {
-        let mut scenario = Self { failover: true, ..self.clone() };
-        scenario.reactions.health_check = CheckDepth::Service;
-        scenario
-    }
-
-    /// Cuts the delays of clients, routes and health checks that `keys` name to at most `limit`.
-    pub(crate) fn limit_delays(&mut self, keys: &[&str], limit: Span) {
-        let FailoverKeys { failover_time, reroute_time, .. } = &mut self.reactions;
-        let trunks = self.trunks.iter_mut();
-        let checks = self
-            .load_balancers
-            .iter_mut()
-            .map(|group| &mut group.spec.balancer.health_check_delay)
-            .chain(trunks.filter_map(|trunk| trunk.spec.routing.health_check_delay.as_mut()))
-            .map(|delay| ("health-check-delay", delay));
-        for (key, delay) in
-            checks.chain([("failover-time", failover_time), ("reroute-time", reroute_time)])
-        {
-            if keys.contains(&key) {
-                *delay = limit.min(*delay);
-            }
-        }
-    }
-
     pub(crate) fn is_ideal_pool(&self) -> bool {
         self.policy_named(self.policy).is_some_and(|policy| policy.are_ideal())
     }

@@ -183,15 +183,4 @@ impl Scenario {
             }
         }
     }
-
-    /// Returns a copy of the scenario in which turnaround keeps no line busy.
-    pub(crate) fn without_turnaround(&self) -> Self {
-        let mut scenario = self.clone();
-        for server in &mut scenario.servers {
-            let turnarounds = &mut server.spec.behaviour.turnaround;
-            turnarounds.before_dial = Turnaround::NONE;
-            turnarounds.after_receiving = Turnaround::NONE;
-        }
-        scenario
-    }
 }

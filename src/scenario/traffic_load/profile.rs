@@ -93,11 +93,6 @@ impl LoadProfile {
         erlang_ratio.max(self.fax_peak_ratio()) > MIN_PEAK_RATIO
     }
 
-    /// Returns the periods with the most erlangs.
-    pub(crate) fn heaviest_periods(&self) -> Vec<(Time, Time)> {
-        self.periods(&self.hours_with_most_erlangs())
-    }
-
     pub(super) fn hours_with_most_faxes(&self) -> Vec<Hour> {
         busiest_hours(&self.faxes)
     }
@@ -112,19 +107,6 @@ impl LoadProfile {
             return self.hours_with_most_faxes();
         }
         busiest_of(heaviest.into_iter(), &self.faxes)
-    }
-
-    /// Merges adjacent or overlapping `hours`.
-    pub(super) fn periods(&self, hours: &[Hour]) -> Vec<(Time, Time)> {
-        let mut periods: Vec<(Time, Time)> = Vec::new();
-        for &hour in hours {
-            let Window { from, until } = self.window(hour);
-            match periods.last_mut() {
-                Some(last) if from <= last.1 => last.1 = until,
-                _ => periods.push((from, until)),
-            }
-        }
-        periods
     }
 
     fn window(&self, (first, last): Hour) -> Window {

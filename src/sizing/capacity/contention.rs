@@ -3,7 +3,8 @@
 //! the surplus calls, these also wait for a retry. Channels reserved for one direction are taken
 //! from the other.
 
-use super::candidates::{Evaluation, Point};
+use super::candidates::Point;
+use super::trial::Evaluation;
 use crate::record::events::Direction;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Named, Scenario, TrunkSpec, WhenFull};
@@ -55,7 +56,7 @@ fn rejects_calls(scenario: &Scenario) -> bool {
 }
 
 /// Returns the warning for an answer that lies below a candidate which is too large.
-pub(crate) fn warning(largest: &str, ceiling: &str) -> String {
+pub(super) fn warning(largest: &str, ceiling: &str) -> String {
     format!(
         "More is not always better here, because calls compete for the same channels. \
          The targets do not hold with {largest}, so only values up to {ceiling} were searched."

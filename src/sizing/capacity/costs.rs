@@ -2,24 +2,30 @@
 //! as the faxes that it saves are worth more than its price. Each line saves fewer faxes than the
 //! previous one, so the first that does not pay off marks the optimum.
 
+use super::candidates::CandidateError;
 use super::effort::MIN_REPORTED_RUNS;
-use super::planner::Planner;
+use super::judging::PlanJudge;
+use super::resource::SizedResource;
+use crate::analysis::experiment::outage::Outage;
 use crate::base::statistics::moments::Moments;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::capacity::formula::has_redials;
 use crate::sizing::capacity::search::Search;
-use crate::sizing::results::capacity::{
-    CostAnalysis, CostEstimate, Counter, Prices, SituationKind,
-};
+use crate::sizing::results::capacity::{CostAnalysis, CostEstimate, Prices};
+use crate::sizing::results::plan::Condition;
 
-impl<E> Planner<'_, '_, E> {
-    /// Finds the cheapest capacity for the baseline situation, which is the scenario as written.
-    pub(super) fn optimize_costs(&mut self, prices: Prices) -> Result<CostAnalysis, E> {
-        let scenario = self.request.situations[0].scenario();
-        let resource = &self.request.resource;
-        let mut candidates = self.candidate_capacities(&SituationKind::Baseline);
-        if let Err(position) = candidates.binary_search(&self.current_capacity) {
-            candidates.insert(position, self.current_capacity);
+impl<E: From<CandidateError>> PlanJudge<'_, '_, E> {
+    /// Finds the cheapest number of `resource` for the scenario as written.
+    pub(crate) fn optimise_costs(
+        &mut self,
+        resource: &SizedResource,
+        prices: Prices,
+    ) -> Result<CostAnalysis, E> {
+        let scenario = &self.candidates.loaded.scenario;
+        let mut candidates = self.candidates.axes[0].sizes();
+        let present = resource.capacity(scenario);
+        if let Err(position) = candidates.binary_search(&present) {
+            candidates.insert(position, present);
         }
         let measured_length = scenario.length.saturating_sub(scenario.warm_up);
         // Converts a count per run to a count per price period.
@@ -31,8 +37,9 @@ impl<E> Planner<'_, '_, E> {
         // does not run at all.
         let steps = candidates.len().saturating_sub(1).max(1);
         // Savings are rare and skewed, so count every try of the bisection as a test of its own.
-        let mut search = Search::new(steps, self.request.limit.usual)
-            .with_checks(2 * steps.ilog2() as usize + 3);
+        let mut search =
+            Search::new(steps, self.limit.usual).with_checks(2 * steps.ilog2() as usize + 3);
+        let mut most_runs = self.limit.usual.min(MIN_REPORTED_RUNS);
         while let (Some(index), Some(_)) = (search.next(), candidates.get(1)) {
             let [capacity, next_capacity] = [candidates[index], candidates[index + 1]];
             let progress = match search.best_so_far().map(|index| candidates[index]) {
@@ -41,6 +48,7 @@ impl<E> Planner<'_, '_, E> {
             };
             let mut is_enough = TargetVerdict::Undecided;
             for run_count in search.checkpoints() {
+                most_runs = most_runs.max(run_count);
                 let [lost_now, lost_with_next] = [
                     self.lost_faxes(capacity, run_count, &progress)?,
                     self.lost_faxes(next_capacity, run_count, &progress)?,
@@ -73,11 +81,7 @@ impl<E> Planner<'_, '_, E> {
             ..(cheapest_or_last_index + 3).min(candidates.len());
         let mut rows = Vec::new();
         for &capacity in &candidates[listed_range] {
-            let lost = self.lost_faxes(
-                capacity,
-                self.request.limit.usual.min(MIN_REPORTED_RUNS),
-                "costs",
-            )?;
+            let lost = self.lost_faxes(capacity, most_runs, "costs")?;
             let lost_per_period = runs_per_period * lost.iter().sum::<f64>() / lost.len() as f64;
             rows.push(CostEstimate {
                 capacity,
@@ -96,11 +100,11 @@ impl<E> Planner<'_, '_, E> {
         })
     }
 
-    /// Returns the number of faxes lost in each run of the baseline situation at `capacity`, from
-    /// at least `min_runs` runs.
-    fn lost_faxes(&mut self, capacity: u32, min_runs: u32, progress: &str) -> Result<Vec<f64>, E> {
-        let (trial, source) = self.trial(0, capacity);
-        trial.extend_all(min_runs, source, progress)?;
-        Ok(trial.evaluator.runs(0).iter().map(|run| run.counts.get(Counter::Undelivered)).collect())
+    /// Returns the number of faxes lost in each of so many `runs` of the scenario as written, at `capacity`.
+    fn lost_faxes(&mut self, capacity: u32, runs: u32, progress: &str) -> Result<Vec<f64>, E> {
+        let design = self.candidates.axes[0].options(&capacity.to_string());
+        let situation = &self.situations(&design, Condition::AsWritten)?[0];
+        let no_outage = Outage::of_nothing(situation.scenario().measured_window());
+        Ok(situation.undelivered_faxes(&[no_outage], runs, self.source, progress)?.remove(0))
     }
 }

@@ -1,6 +1,9 @@
 //! Estimates the headroom: how far the fax volume, page count and call duration can grow before a
 //! target is missed, or how far they must shrink before all targets are met.
 
+use super::candidates::CandidateError;
+use super::judging::PlanJudge;
+use super::staffing::Staffing;
 use super::trial::{PlanRuns, Situation, Trial};
 use super::{effort, guided_search};
 use crate::base::engine::Distribution;
@@ -10,33 +13,49 @@ use crate::scenario::{Arrivals, Scenario};
 use crate::sizing::capacity::search::Search;
 use crate::sizing::cases::evaluation::{Judge, RunLimit};
 use crate::sizing::cases::has_rate;
-use crate::sizing::results::capacity::{Headroom, PlanningInput, SituationKind, SituationResult};
+use crate::sizing::results::capacity::{Assessment, Headroom, PlanningInput};
+use crate::sizing::results::plan::Row;
 
 /// The rough share of a call that its pages take. It only decides where a search starts.
 const PAGE_SHARE: f64 = 0.7;
 const MAX_FIRST_FACTOR: f64 = 2.0;
 
-/// Finds the headroom of a situation (an operating condition) in one of its cases, such as the
-/// outage of one particular server. `result` tells whether that case meets the targets, and the
-/// search starts where the load is `likely_growth` times the current one.
-///
-/// For the baseline, every input is varied: upwards if the targets are met, downwards if they are
-/// missed. For an outage, only the volume is varied, and only if the targets are met. Other
-/// situations and undecided verdicts get no headroom.
-pub(super) fn find_headroom<E>(
+impl<E: From<CandidateError>> PlanJudge<'_, '_, E> {
+    /// Finds the headroom of the site as it is for some `inputs`, in the worst case of `row`. They are varied upwards
+    /// if the targets are met, and downwards if they are missed.
+    pub(crate) fn headroom(
+        &mut self,
+        row: &Row,
+        inputs: &[PlanningInput],
+    ) -> Result<Vec<Headroom>, E> {
+        let Some(now) = row.now.as_ref().filter(|now| now.verdict != TargetVerdict::Undecided)
+        else {
+            return Ok(Vec::new());
+        };
+        let situation = self.candidates.situation_like(&[], row.condition, &now.kind)?;
+        let case =
+            (0..situation.cases.len()).find(|&case| situation.failed_part(case) == now.failed_part);
+        let growth = self.likely_growth(row, now).unwrap_or(1.0);
+        find_headroom((&situation, case.unwrap_or(0)), now, growth, inputs, self.limit, self.source)
+    }
+
+    fn likely_growth(&self, row: &Row, now: &Assessment) -> Option<f64> {
+        let resource = self.candidates.resource?;
+        let needed = row.needed.as_ref()?.enough.as_ref()?.parse().ok()?;
+        let staffing = Staffing::new(now.peak_use()[0], resource.total(needed).into())?;
+        Some(staffing.growth_for(resource.total_in(&self.candidates.loaded.scenario).into()))
+    }
+}
+
+/// The search starts where the load is `likely_growth` times the current one.
+fn find_headroom<E>(
     (situation, case): (&Situation, usize),
-    (result, likely_growth): (&SituationResult, f64),
+    &Assessment { verdict, expected_faxes, .. }: &Assessment,
+    likely_growth: f64,
+    inputs: &[PlanningInput],
     limit: RunLimit,
     source: PlanRuns<'_, E>,
 ) -> Result<Vec<Headroom>, E> {
-    let (verdict, expected_faxes) = (result.at_current_capacity.verdict, result.expected_faxes);
-    let inputs: &[PlanningInput] = match (&situation.kind, verdict) {
-        (SituationKind::Baseline, TargetVerdict::Yes | TargetVerdict::No) => {
-            &[PlanningInput::Faxes, PlanningInput::Pages, PlanningInput::CallTime]
-        }
-        (SituationKind::Outage(_), TargetVerdict::Yes) => &[PlanningInput::Faxes],
-        _ => &[],
-    };
     // Scale factors in steps of 0.1, from the heaviest load to the lightest.
     let tenths = if verdict == TargetVerdict::Yes { 10..=30 } else { 1..=9 };
     let factors: Vec<f64> = tenths.rev().map(|tenths| f64::from(tenths) / 10.0).collect();

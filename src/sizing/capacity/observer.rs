@@ -1,7 +1,5 @@
-//! Observes what the metrics of a run do not show: hourly usage of lines or channels, counts of
-//! failed and delayed faxes, and the obstacles that calls and faxes encounter.
-
-mod call_rates;
+//! Observes what the metrics of a run do not show: hourly usage of lines or channels, and counts of failed and
+//! delayed faxes.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +8,7 @@ use crate::base::ids::Part;
 use crate::base::statistics::histogram::Histogram;
 use crate::base::units::{Span, Time};
 use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
-use crate::record::events::{Annotation, Obstacle};
+use crate::record::events::Annotation;
 use crate::record::run_row::RunRow;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
@@ -19,7 +17,6 @@ use crate::simulation::{
     CallParties, Direction, FinishedCall, Observer, Outcome, Settlement, TraceEvent,
 };
 use crate::sizing::results::capacity::{Counter, Counters};
-use call_rates::CallRates;
 
 const HOURS_PER_DAY: usize = 24;
 
@@ -33,9 +30,6 @@ pub(crate) struct RunObservation {
     /// `Criteria::probes`.
     pub(super) values: RunRow,
     pub(super) counts: Counters,
-    /// Each entry has a kind of traffic, an obstacle, and the number of such calls or faxes that
-    /// encountered it.
-    pub(super) obstacles: Vec<(Affected, Obstacle, u32)>,
     /// The `[mean, peak]` number of lines or channels in use, for each hour of the busiest day.
     pub(super) in_use: Vec<[f64; 2]>,
     /// The longest time that a fax waited for lines and channels.
@@ -50,7 +44,6 @@ struct StoredObservation {
     histograms: Vec<(usize, Histogram)>,
     /// Another build may have stored fewer counters.
     counts: Vec<u64>,
-    obstacles: Vec<(Affected, Obstacle, u32)>,
     in_use: Vec<[u64; 2]>,
     longest_line_wait_ns: u64,
 }
@@ -61,7 +54,6 @@ impl From<RunObservation> for StoredObservation {
             values: run.values.iter().map(|value| value.map(f64::to_bits)).collect(),
             histograms: run.values.histograms,
             counts: run.counts.0.map(f64::to_bits).to_vec(),
-            obstacles: run.obstacles,
             in_use: run.in_use.iter().map(|hour| hour.map(f64::to_bits)).collect(),
             longest_line_wait_ns: run.longest_line_wait.as_nanos(),
         }
@@ -78,7 +70,6 @@ impl From<StoredObservation> for RunObservation {
             counts: Counters(std::array::from_fn(|index| {
                 run.counts.get(index).map_or(0.0, |&bits| f64::from_bits(bits))
             })),
-            obstacles: run.obstacles,
             in_use: run.in_use.iter().map(|hour| hour.map(f64::from_bits)).collect(),
             longest_line_wait: Span::from_nanos(run.longest_line_wait_ns),
         }
@@ -91,19 +82,7 @@ impl AsRef<RunRow> for RunObservation {
     }
 }
 
-/// The kind of traffic that an obstacle affects.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum Affected {
-    /// An inbound call that is not answered.
-    Call,
-    /// A fax that fails or is late.
-    Fax(Direction),
-    /// An outbound call that the carrier rejects.
-    RejectedCall,
-}
-
-/// The settings of an observer: which faxes it counts, which day it records, and when a fax is
-/// late.
+/// The settings of an observer: which faxes it counts, and which day it records.
 #[derive(Clone, Debug)]
 pub(crate) struct ObservationScope {
     /// The outage, or the whole measured period if there is none.
@@ -112,11 +91,9 @@ pub(crate) struct ObservationScope {
     pub(super) failed_parts: Vec<Part>,
     /// The start of the day for which hourly usage is recorded.
     pub(super) day_start: Time,
-    /// A fax that takes longer than this to reach its destination counts as late.
-    pub(super) deadline: Span,
 }
 
-has_content!(struct ObservationScope { window, failed_parts, day_start, deadline });
+has_content!(struct ObservationScope { window, failed_parts, day_start });
 
 /// The usage of lines or channels in one hour.
 #[derive(Clone, Copy, Debug, Default)]
@@ -133,7 +110,6 @@ pub(super) struct CapacityObserver {
     uses_resource: Vec<bool>,
     /// Whether that resource is lines, which unlike channels are in use during turnaround.
     sizes_lines: bool,
-    call_rates: Option<CallRates>,
     scope: ObservationScope,
     /// The time up to which usage has been added to `hours`.
     now: Time,
@@ -141,7 +117,6 @@ pub(super) struct CapacityObserver {
     in_use: u32,
     hours: [HourlyUsage; HOURS_PER_DAY],
     counts: Counters,
-    obstacles: Vec<(Affected, Obstacle, u32)>,
     longest_line_wait: Span,
 }
 
@@ -159,13 +134,11 @@ impl CapacityObserver {
                 resource,
                 Some(SizedResource::Lines(_) | SizedResource::UnequalLines)
             ),
-            call_rates: CallRates::new(scenario, &scope.failed_parts),
             scope,
             now: Time::ZERO,
             in_use: 0,
             hours: [HourlyUsage::default(); HOURS_PER_DAY],
             counts: Counters::default(),
-            obstacles: Vec::new(),
             longest_line_wait: Span::ZERO,
         }
     }
@@ -178,7 +151,6 @@ impl CapacityObserver {
             values,
             counts: self.counts,
             in_use: in_use.collect(),
-            obstacles: self.obstacles,
             longest_line_wait: self.longest_line_wait,
         }
     }
@@ -190,33 +162,6 @@ impl CapacityObserver {
 
     fn count_if(&mut self, counter: Counter, condition: bool) {
         self.counts.add(counter, f64::from(u8::from(condition)));
-    }
-
-    fn record_obstacle(&mut self, affected: Affected, obstacle: Obstacle) {
-        match self.obstacles.iter_mut().find(|it| (it.0, it.1) == (affected, obstacle)) {
-            Some((.., count)) => *count += 1,
-            None => self.obstacles.push((affected, obstacle, 1)),
-        }
-    }
-
-    /// Records the obstacle of a fax, or the limit on new calls behind an apparent shortage.
-    fn record_fax_obstacle(
-        &mut self,
-        now: Time,
-        job: &Settlement,
-        breakdown: &LatencyBreakdown,
-        obstacle: Obstacle,
-    ) {
-        let trunk = match (&self.call_rates, job.direction, obstacle) {
-            (Some(rates), Direction::Outgoing, Obstacle::Lines(_) | Obstacle::Channels(_)) => {
-                rates.limiting_trunk(now, job, breakdown)
-            }
-            _ => None,
-        };
-        self.record_obstacle(
-            Affected::Fax(job.direction),
-            trunk.map_or(obstacle, Obstacle::CallRate),
-        );
     }
 
     /// Advances the clock to `until`, adding the current usage to each hour on the way. Time
@@ -336,102 +281,6 @@ impl CapacityObserver {
     }
 }
 
-/// Like [`find_obstacle`], for a fax that was under way when the outage began.
-fn find_earlier_obstacle(
-    job: &Settlement,
-    breakdown: &LatencyBreakdown,
-    deadline: Span,
-) -> Option<Obstacle> {
-    let is_undelivered =
-        job.outcome.is_some_and(|outcome| outcome != Outcome::Delivered) && !job.is_only_unreadable;
-    let obstacle = match breakdown.failed_part {
-        Some(part) if is_undelivered && breakdown.end != Some(FailureReason::CallerBroken) => {
-            Obstacle::Outage(part)
-        }
-        _ => find_obstacle(job, breakdown, deadline)?,
-    };
-    match obstacle {
-        Obstacle::Outage(part @ (Part::Server(_) | Part::Disk(_))) => Some(Obstacle::HeldBy(part)),
-        // Such a fax counts only for what the outage does to it.
-        Obstacle::Other(_) | Obstacle::Destination => None,
-        _ => Some(obstacle),
-    }
-}
-
-/// Returns the obstacle that made a fax fail or miss `deadline`, or `None` if the fax was on time
-/// or no obstacle is to blame. An inbound fax that is held up by unanswered calls also gives
-/// `None`, because the obstacles of those calls are recorded separately.
-fn find_obstacle(
-    job: &Settlement,
-    breakdown: &LatencyBreakdown,
-    deadline: Span,
-) -> Option<Obstacle> {
-    let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
-    let has_failed = matches!(job.outcome, Some(Outcome::Rejected | Outcome::Failed));
-    // The deadline counts from `due`, the earliest time at which the fax was allowed to be sent.
-    if !has_failed && job.arrived + spent.total() <= breakdown.due + deadline {
-        return None;
-    }
-    let is_delayed_by_calls =
-        matches!(spent.main_delay(), Some(Cause::Call | Cause::Pause | Cause::Caller));
-    if let Some((trunk, reason)) = breakdown.dropping_trunk
-        && (breakdown.is_dropped_by_trunk() || !has_failed && is_delayed_by_calls)
-    {
-        return Some(match reason {
-            FailureReason::CallTooLong => Obstacle::CallTimeLimit(trunk),
-            _ => Obstacle::TrunkErrors(trunk),
-        });
-    }
-    // `end` is the reason why the fax failed, if it did.
-    let cause = match (breakdown.end, breakdown.failed_part) {
-        (Some(FailureReason::CallerBroken), Some(part)) => return Some(Obstacle::DroppedBy(part)),
-        (Some(FailureReason::TooLarge), _) => Cause::Disk,
-        (Some(FailureReason::NoLine), _) => Cause::Line,
-        (Some(FailureReason::TrunkFull), _) => Cause::Channel,
-        (Some(FailureReason::Outage | FailureReason::Shortened), Some(part)) => {
-            return Some(Obstacle::Outage(part));
-        }
-        (
-            Some(
-                FailureReason::Busy
-                | FailureReason::NoAnswer
-                | FailureReason::Broken
-                | FailureReason::WrongNumber,
-            ),
-            _,
-        ) => return Some(Obstacle::Destination),
-        _ => spent.main_delay()?,
-    };
-    Some(match (cause, breakdown.outage) {
-        (Cause::Caller | Cause::Down, _) if job.direction == Direction::Incoming => return None,
-        (Cause::Call, _) if has_failed => return None,
-        (Cause::Down, Some(outage)) if outage.lacked_second_copy => Obstacle::SecondCopy,
-        // Most of the delay was spent in the backlog that the outage left, so capacity is the
-        // obstacle.
-        (Cause::Down, Some(outage)) if outage.in_backlog * 2 > spent.on(Cause::Down) => {
-            if outage.backlog_lacked_channel {
-                Obstacle::Channels(None)
-            } else {
-                Obstacle::Lines(None)
-            }
-        }
-        // `stranded` means that the fax's server was down while another one was up.
-        (Cause::Down, _) if job.stranded => Obstacle::NoFailover,
-        (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
-        // If the fax also waited for a line or channel, that shortage is what filled the disk, so
-        // the disk is not the obstacle.
-        (Cause::Disk, _) if spent.on(Cause::Line) >= MIN_NOTICEABLE_DELAY => Obstacle::Lines(None),
-        (Cause::Disk, _) if spent.on(Cause::Channel) >= MIN_NOTICEABLE_DELAY => {
-            Obstacle::Channels(None)
-        }
-        (Cause::Line, _) => Obstacle::Lines(None),
-        (Cause::Channel, _) => Obstacle::Channels(None),
-        (Cause::Disk, _) => Obstacle::Disk(job.home),
-        (Cause::SecondCopy, _) => Obstacle::SecondCopy,
-        (cause, _) => Obstacle::Other(cause),
-    })
-}
-
 impl Observer for CapacityObserver {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match *event {
@@ -440,13 +289,6 @@ impl Observer for CapacityObserver {
             TraceEvent::CallOver(ref call) => self.on_call_over(now, call),
             TraceEvent::Dialled(ref dial) => {
                 self.count_if(Counter::IncomingCalls, dial.direction == Direction::Incoming);
-                if let Some(rates) = &mut self.call_rates
-                    && dial.direction == Direction::Outgoing
-                    && let Some(trunk) = rates.record_dial(now, dial)
-                    && self.scope.window.contains(now)
-                {
-                    self.record_obstacle(Affected::RejectedCall, Obstacle::CallRate(trunk));
-                }
             }
             _ => {}
         }
@@ -459,12 +301,7 @@ impl Observer for CapacityObserver {
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
         let window = self.scope.window;
         match *annotation {
-            Annotation::Unanswered(call) => {
-                self.counts.add(Counter::Unanswered, 1.0);
-                if window.contains(call.dialled_at) {
-                    self.record_obstacle(Affected::Call, call.obstacle);
-                }
-            }
+            Annotation::Unanswered(_) => self.counts.add(Counter::Unanswered, 1.0),
             Annotation::Duplicate { is_result_only: false, failed_part, .. } => {
                 self.count_if(
                     Counter::Duplicates,
@@ -503,7 +340,7 @@ impl Observer for CapacityObserver {
     }
 
     // Called with each fax's final record and the breakdown of its time by cause.
-    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         let line_wait = breakdown.spent.on(Cause::Line) + breakdown.spent.on(Cause::Channel);
         self.longest_line_wait = self.longest_line_wait.max(line_wait);
         // A fax without an outcome is still in progress at the end of the run. It counts as
@@ -521,7 +358,7 @@ impl Observer for CapacityObserver {
             )
         );
         self.count_if(Counter::DroppedFaxes, is_dropped);
-        let ObservationScope { window, deadline, .. } = self.scope;
+        let window = self.scope.window;
         let is_in_window = window.contains(job.arrived) || window.contains(breakdown.due);
         // A trunk's errors are not those of its outage.
         let failed_part = breakdown.failed_part.filter(|_| !breakdown.is_dropped_by_trunk());
@@ -530,20 +367,8 @@ impl Observer for CapacityObserver {
         if is_in_window || is_hit {
             self.count_failure_or_delay(job, breakdown);
         }
-        let was_under_way = breakdown.due < window.from && window.from <= breakdown.due + deadline;
-        if is_hit
-            && was_under_way
-            && let Some(obstacle) = find_earlier_obstacle(job, breakdown, deadline)
-        {
-            self.record_fax_obstacle(now, job, breakdown, obstacle);
-        }
-        if is_in_window {
-            if job.direction == Direction::Outgoing {
-                self.count_waits(breakdown);
-            }
-            if let Some(obstacle) = find_obstacle(job, breakdown, deadline) {
-                self.record_fax_obstacle(now, job, breakdown, obstacle);
-            }
+        if is_in_window && job.direction == Direction::Outgoing {
+            self.count_waits(breakdown);
         }
     }
 }

@@ -146,33 +146,6 @@ impl SizedResource {
         reserved.max(1)
     }
 
-    /// Sets the number of channels, or of lines per server, in `scenario`.
-    pub(crate) fn set_capacity(&self, scenario: &mut Scenario, capacity: u32) {
-        match self {
-            Self::Channels(trunk) => scenario.trunks[*trunk].spec.channels = capacity,
-            Self::Lines(servers) => {
-                for server in servers {
-                    scenario.servers[*server].spec.lines = capacity;
-                }
-            }
-            Self::Trunks(sized) => {
-                for (trunk, sized) in scenario.trunks.iter_mut().zip(sized) {
-                    trunk.spec.channels = sized.channels(capacity);
-                }
-            }
-            Self::UnequalLines => {}
-        }
-    }
-
-    /// Returns whether parts that are alike in `scenario` stay alike at every capacity.
-    pub(super) const fn keeps_symmetry(&self, scenario: &Scenario) -> bool {
-        match self {
-            Self::Channels(_) => scenario.trunks.len() == 1,
-            Self::Lines(servers) => servers.len() == scenario.servers.len(),
-            Self::Trunks(_) | Self::UnequalLines => true,
-        }
-    }
-
     /// Returns whether the calls of `server` use this resource.
     pub(crate) fn is_used_by(&self, scenario: &Scenario, server: usize) -> bool {
         match self {
@@ -198,6 +171,18 @@ impl SizedResource {
             Self::Channels(_) | Self::Lines(_) | Self::UnequalLines => {
                 capacity * self.server_count()
             }
+        }
+    }
+
+    /// Returns the lines or channels that the sized servers or trunks have together in `scenario`.
+    pub(crate) fn total_in(&self, scenario: &Scenario) -> u32 {
+        match self {
+            Self::Channels(trunk) => scenario.trunks[*trunk].channels,
+            Self::Lines(servers) => {
+                servers.iter().map(|&server| scenario.servers[server].lines).sum()
+            }
+            Self::Trunks(_) => scenario.equipment().channels,
+            Self::UnequalLines => scenario.equipment().lines,
         }
     }
 

@@ -5,17 +5,15 @@
 use std::borrow::Cow;
 
 use super::blind_spots::BlindSpotProbes;
-use super::candidates::Evaluation;
 use super::effort;
 use super::guided_search::Pass;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
 use super::resource::SizedResource;
 use crate::analysis::experiment::busy_hour::busy_hour;
+use crate::analysis::experiment::outage::Outage;
 use crate::analysis::experiment::run_source::{
     CaseRun, Extent, KeyedRun, Measured, RunSource, ShouldContinue,
 };
-use crate::base::ids::Part;
-use crate::base::ordering::StableSort as _;
 use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::findings::Component;
@@ -24,23 +22,18 @@ use crate::record::metrics::Subject;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::scenario::{LoadedScenario, MetricClaim, Scenario};
+use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation::{self, RunStopped};
-use crate::sizing::cases::criteria::{Criteria, Targets};
+use crate::sizing::cases::criteria::{Criteria, TargetCheck, Targets};
 use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
 use crate::sizing::cases::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
 use crate::sizing::cases::{self, Case, CaseError};
 use crate::sizing::results::capacity::{
-    Assessment, Counter, Counters, SituationKind, TargetResult,
+    Assessment, BlindSpot, Counter, Counters, SituationKind, TargetResult, keep_worse_results,
 };
 
 /// Without excerpts, the first pass of a search gives each candidate this many runs.
 const LOCATING_RUNS: u32 = 3;
-/// A cause of waiting is reported only if it affects more than this fraction of outgoing faxes.
-const MIN_WAIT_FRACTION: f64 = 0.005;
-/// The delivery deadline to assume if no target has one.
-const DEFAULT_DEADLINE: Span = Span::from_secs(600);
-
 /// The runs of a plan, from threads, a folder, or one at a time in the browser.
 pub(crate) type PlanRuns<'r, E> = &'r mut dyn for<'s> RunSource<RunSpec<'s>, RunObservation, E>;
 
@@ -55,8 +48,7 @@ pub(crate) struct RunSpec<'s> {
 
 impl RunSpec<'_> {
     pub(crate) fn scope(&self) -> ObservationScope {
-        let Situation { kind, criteria, cases, day_start, .. } = self.situation;
-        let deadlines = criteria.claims.iter().filter_map(delivery_deadline);
+        let Situation { kind, cases, day_start, .. } = self.situation;
         let mut window =
             kind.outage().map_or_else(|| self.scenario.measured_window(), |outage| outage.window);
         // The batches that are submitted at the repair belong to the outage.
@@ -67,7 +59,6 @@ impl RunSpec<'_> {
             window,
             failed_parts: cases[self.case].failed_parts().to_vec(),
             day_start: *day_start,
-            deadline: deadlines.min().unwrap_or(DEFAULT_DEADLINE),
         }
     }
 }
@@ -131,9 +122,8 @@ pub(crate) struct Situation {
     pub(crate) blind_spots: BlindSpotProbes,
     /// The probe for the faults that never happened, if any can fail to.
     pub(crate) untriggered_probe: Option<usize>,
-    /// The least capacity that may be enough and the least that is, if a search among chosen values has
-    /// found them.
-    pub(crate) known_answer: Option<[u32; 2]>,
+    /// The metric and the probes of the busy signals that a target on blocked faxes hides.
+    hidden_busy_calls: Option<(String, TargetCheck)>,
 }
 
 impl Situation {
@@ -162,6 +152,12 @@ impl Situation {
         if outage.is_none() {
             blind_spots.observe_voice(&mut criteria, &scenario);
         }
+        let mut claims = criteria.claims.iter().filter(|_| kind == SituationKind::Baseline);
+        let busy_calls = claims.find_map(|claim| scenario.busy_signal_metric(&claim.measure));
+        let hidden_busy_calls = busy_calls.map(|metric| {
+            let check = criteria.observe(&metric, None);
+            (metric, check)
+        });
         let untriggered_probe = scenario
             .has_triggered_faults()
             .then(|| criteria.ensure_probe(metrics::UNTRIGGERED_FAULTS, None));
@@ -182,55 +178,20 @@ impl Situation {
             day_start,
             blind_spots,
             untriggered_probe,
-            known_answer: None,
+            hidden_busy_calls,
         })
-    }
-
-    /// Like [`Self::new`], but identical cases are merged. `loaded` has the overrides of the situation.
-    pub(super) fn with_distinct_cases(
-        kind: SituationKind,
-        loaded: &LoadedScenario,
-        targets: &Targets,
-        resource: Option<SizedResource>,
-    ) -> Result<Self, CaseError> {
-        let mut situation = Self::new(kind, loaded.scenario.clone(), targets, resource)?;
-        situation.merge_identical_cases(loaded);
-        Ok(situation)
     }
 
     /// Keeps one of each set of cases that are identical in `loaded`, the scenario of this situation.
     pub(crate) fn merge_identical_cases(&mut self, loaded: &LoadedScenario) {
-        if self.resource.as_ref().is_none_or(|it| it.keeps_symmetry(&loaded.scenario)) {
-            let cases = std::mem::take(&mut self.cases);
-            [self.cases, self.identical_cases] =
-                cases::split_identical(cases, loaded, &self.criteria.claims);
-        }
-    }
-
-    /// Returns the metric for calls that get a busy signal, if a target limits blocked faxes and their
-    /// callers redial. Such a target hides busy signals, because a fax that gets through on a redial
-    /// does not count as blocked.
-    pub(super) fn busy_calls_metric(&self) -> Option<String> {
-        self.criteria
-            .claims
-            .iter()
-            .find_map(|claim| self.scenario().busy_signal_metric(&claim.measure))
-    }
-
-    pub(super) fn observe_busy_calls(&mut self) {
-        if let Some(metric) = self.busy_calls_metric() {
-            self.criteria.observe(&metric, None);
-        }
+        let cases = std::mem::take(&mut self.cases);
+        [self.cases, self.identical_cases] =
+            cases::split_identical(cases, loaded, &self.criteria.claims);
     }
 
     /// Returns the scenario of the first case.
-    pub(super) fn scenario(&self) -> &Scenario {
+    pub(crate) fn scenario(&self) -> &Scenario {
         &self.cases[0].scenario
-    }
-
-    /// Returns whether `part` is up in any of the cases.
-    pub(super) fn can_work(&self, part: Part) -> bool {
-        self.cases.iter().any(|case| !case.failed_parts().contains(&part))
     }
 
     /// Returns the judge of one configuration in this situation.
@@ -247,66 +208,55 @@ impl Situation {
         Trial::new(self, self.judge(limit), &|_| {}).decide(source, "batches")
     }
 
-    /// Returns the targets that full runs do not show to be met by the site as it is. The runs end at the first miss.
-    pub(crate) fn unmet_targets<E>(
+    /// Returns the value of each target in so many `runs` with a `change` to the scenario, without judging it.
+    pub(crate) fn measure<E>(
         &self,
-        limit: RunLimit,
+        runs: u32,
+        change: &dyn Fn(&mut Scenario),
         source: PlanRuns<'_, E>,
         purpose: &str,
     ) -> Result<Vec<TargetResult>, E> {
-        let mut trial = Trial::new(self, self.judge(limit), &|_| {});
-        let mut results = trial.evaluation(source, purpose)?.targets;
-        results.retain(|result| result.applies && result.verdict != TargetVerdict::Yes);
-        Ok(results)
+        let mut trial = Trial::new(self, self.judge(RunLimit::fixed(runs)), change);
+        trial.extend_all(runs, source, purpose)?;
+        Ok(trial.target_results())
     }
 
-    /// Like [`Self::unmet_targets`], but also decides the other targets, with the runs that a plan reports.
-    pub(crate) fn reported_targets<E>(
+    /// Returns the undelivered faxes in each of so many `runs` of the first case, for each of the further `outages`.
+    pub(crate) fn undelivered_faxes<E>(
         &self,
-        limit: RunLimit,
-        source: PlanRuns<'_, E>,
-        purpose: &str,
-    ) -> Result<Vec<TargetResult>, E> {
-        let mut trial = Trial::new(self, self.judge(limit), &|_| {});
-        Ok(trial.run_and_assess(source, purpose)?.targets)
-    }
-
-    /// Returns the values of two `metrics` in each of so many `runs` of the first case.
-    pub(crate) fn sample<E>(
-        &self,
-        metrics: [&str; 2],
+        outages: &[Outage],
         runs: u32,
         source: PlanRuns<'_, E>,
-    ) -> Result<Vec<[Option<f64>; 2]>, E> {
-        let mut observed = self.clone();
-        let probes = metrics.map(|metric| observed.criteria.ensure_probe(metric, None));
-        let mut trial =
-            Trial::for_cases(&observed, 0..1, self.judge(RunLimit::fixed(runs)), &|_| {});
-        trial.extend_all(runs, source, "causes")?;
-        let mut values = Vec::new();
-        for run in trial.evaluator.runs(0) {
-            values.push(probes.map(|probe| run.values[probe]));
+        purpose: &str,
+    ) -> Result<Vec<Vec<f64>>, E> {
+        let mut specs = Vec::new();
+        for outage in outages {
+            let mut scenario = self.scenario().clone();
+            outage.add_to(&mut scenario);
+            specs.extend((1..=runs).map(|seed| self.run(0, &scenario, Extent::Full, seed)));
         }
-        Ok(values)
+        let results = source.fetch(purpose, &specs)?;
+        let counts: Vec<_> =
+            results.iter().map(|run| run.value.counts.get(Counter::Undelivered)).collect();
+        Ok(counts.chunks(runs as usize).map(<[f64]>::to_vec).collect())
     }
 
-    /// Returns this situation with only the case at index `case`, which gets `scenario`.
-    pub(super) fn with_only(&self, case: usize, scenario: Scenario) -> Self {
-        let cases = vec![Case { scenario, outage: self.cases[case].outage.clone() }];
-        Self { cases, identical_cases: Vec::new(), ..self.clone() }
+    pub(super) fn has_target(&self, target: usize) -> bool {
+        self.criteria.checks_of(target).next().is_some()
+    }
+
+    /// Removes the checks of `target`. The runs stay the same.
+    pub(super) fn excuse(&mut self, target: usize) {
+        self.criteria.checks.retain(|check| check.target != target);
+        if let Some(excerpts) = &mut self.excerpts {
+            excerpts.criteria.checks.retain(|check| check.target != target);
+        }
+        self.excerpts.take_if(|excerpts| excerpts.criteria.checks.is_empty());
     }
 
     /// Returns the number of checks in all cases. An outage without traffic has none.
     pub(crate) const fn check_count(&self) -> usize {
         self.criteria.checks.len() * self.cases.len()
-    }
-
-    /// Applies `change` to the scenario of every case. It may make identical cases differ.
-    pub(super) fn with_change(&self, change: &dyn Fn(&mut Scenario)) -> Self {
-        let mut changed = self.clone();
-        changed.cases.append(&mut changed.identical_cases);
-        changed.cases.iter_mut().for_each(|case| change(&mut case.scenario));
-        changed
     }
 
     /// Returns the run of `scenario`, which is that of `case` with any changes applied.
@@ -339,17 +289,6 @@ impl Situation {
         evaluated
     }
 
-    fn peak_hours(&self) -> Vec<Window> {
-        let (criteria, run) = (&self.criteria, self.scenario().measured_window());
-        let checks = (0..criteria.checks.len()).filter(|&check| !criteria.is_in_outage(check));
-        let mut hours: Vec<_> =
-            checks.filter_map(|check| criteria.probe_of(check).window).collect();
-        hours.retain(|&hour| hour != run);
-        hours.stable_sort_by_key(|hour| hour.from);
-        hours.dedup();
-        hours
-    }
-
     /// Returns the components that are down in the case at index `case`, if any.
     pub(super) fn failed_part(&self, case: usize) -> Option<Vec<Component>> {
         let (scenario, failed) = (&self.cases[case].scenario, self.cases[case].failed_parts());
@@ -357,21 +296,48 @@ impl Situation {
     }
 }
 
-/// Returns the time that a target allows for a fax, if it sets one: either the duration in a metric
-/// name such as `within(10 min)`, or an upper limit on a time.
-fn delivery_deadline(claim: &MetricClaim) -> Option<Span> {
-    let time_limit =
-        (claim.unit == "s" && claim.is_upper_bound()).then(|| Span::from_secs_f64(claim.limit));
-    metrics::span(&claim.measure).or(time_limit)
-}
-
 /// Returns the midnight before the busy hour, or the start of the run if that is later.
-fn busy_day_start(scenario: &Scenario) -> Time {
+pub(super) fn busy_day_start(scenario: &Scenario) -> Time {
     /// One day in nanoseconds.
     const DAY: u64 = 86_400_000_000_000;
     let begin = busy_hour(scenario).begin;
     let time_of_day = scenario.start.after(begin).since_monday().as_nanos() % DAY;
     Time::from_nanos(begin.as_nanos().saturating_sub(time_of_day))
+}
+
+/// The verdict on a design in some situations.
+#[derive(Clone, Debug)]
+pub(crate) struct Evaluation {
+    pub(crate) verdict: TargetVerdict,
+    /// The worst result of each distinct target.
+    pub(crate) targets: Vec<TargetResult>,
+    pub(super) blind_spots: Vec<BlindSpot>,
+}
+
+impl Evaluation {
+    /// Returns the evaluation before any situation is included.
+    pub(super) const fn of_nothing() -> Self {
+        Self { verdict: TargetVerdict::Yes, targets: Vec::new(), blind_spots: Vec::new() }
+    }
+
+    /// Returns whether a target for the faxes or calls of `direction` is missed.
+    pub(super) fn misses_target_of(&self, direction: Direction) -> bool {
+        self.targets.iter().any(|result| {
+            result.verdict == TargetVerdict::No
+                && metrics::direction(&result.metric) == Some(direction)
+        })
+    }
+
+    pub(super) fn include(&mut self, other: Self) {
+        self.verdict = std::cmp::min_by_key(self.verdict, other.verdict, |verdict| verdict.rank());
+        self.blind_spots.extend(other.blind_spots);
+        let own = self.targets.iter().map(|result| &result.target);
+        if own.eq(other.targets.iter().map(|result| &result.target)) {
+            keep_worse_results(&mut self.targets, other.targets);
+        } else {
+            self.targets.extend(other.targets);
+        }
+    }
 }
 
 /// The runs of one configuration in a situation.
@@ -414,10 +380,6 @@ impl<'s> Trial<'s> {
         Self { situation, cases, evaluator }
     }
 
-    pub(super) fn scenario(&self, case: usize) -> &Scenario {
-        &self.cases[case].1
-    }
-
     /// Returns the evaluator, and the source of its runs.
     fn connect<'t, E>(
         &'t mut self,
@@ -443,6 +405,15 @@ impl<'s> Trial<'s> {
         source: PlanRuns<'_, E>,
         purpose: &str,
     ) -> Result<TargetVerdict, E> {
+        self.decide_within(u32::MAX, source, purpose)
+    }
+
+    fn decide_within<E>(
+        &mut self,
+        most: u32,
+        source: PlanRuns<'_, E>,
+        purpose: &str,
+    ) -> Result<TargetVerdict, E> {
         if self.situation.excerpts.is_some() {
             self.extend_all(self.evaluator.judge().first_checkpoint(), source, purpose)?;
             let mut runs = (0..self.cases.len()).flat_map(|case| self.evaluator.runs(case));
@@ -451,7 +422,42 @@ impl<'s> Trial<'s> {
             }
         }
         let (evaluator, mut runs) = self.connect(source);
-        evaluator.decide((&mut runs, purpose))
+        evaluator.decide_within(most, (&mut runs, purpose))
+    }
+
+    /// Decides all `trials`, by the same runs as in a search. The next runs of all undecided cases are made in one
+    /// batch, which keeps many cores busy.
+    pub(super) fn decide_together<E>(
+        trials: &mut [Self],
+        source: PlanRuns<'_, E>,
+        purpose: &str,
+    ) -> Result<(), E> {
+        for trial in &mut *trials {
+            let (evaluator, mut runs) = trial.connect(source);
+            evaluator.screen((&mut runs, purpose))?;
+        }
+        let counts = trials.first().map(|trial| trial.evaluator.judge().checkpoints());
+        for count in counts.into_iter().flatten() {
+            let mut batch = Vec::new();
+            let mut open_trials = 0;
+            for Self { situation, cases, evaluator } in &*trials {
+                let missing = evaluator.missing_runs(count);
+                open_trials += usize::from(!missing.is_empty());
+                batch.extend(missing.iter().map(|run| run_of(situation, cases, run)));
+            }
+            if open_trials < 2 {
+                break;
+            }
+            source.prepare(purpose, &batch)?;
+            drop(batch);
+            for trial in &mut *trials {
+                trial.decide_within(count, source, purpose)?;
+            }
+        }
+        for trial in trials {
+            trial.decide(source, purpose)?;
+        }
+        Ok(())
     }
 
     /// Returns the verdict in a `pass` of a search. Unlike [`Self::decide`], this may leave the
@@ -462,7 +468,9 @@ impl<'s> Trial<'s> {
         source: PlanRuns<'_, E>,
         purpose: &str,
     ) -> Result<TargetVerdict, E> {
-        let may_miss_elsewhere = self.evaluator.has_unscreened_window();
+        // A few runs of one hour may decide less than as many of the whole day.
+        let may_miss_elsewhere =
+            self.evaluator.has_unscreened_window() || self.evaluator.judge().limit().is_fixed;
         let (evaluator, mut runs) = self.connect(source);
         match (evaluator.screen((&mut runs, purpose))?, pass) {
             (Some(TargetVerdict::Undecided), Pass::Confirm) if may_miss_elsewhere => {
@@ -485,14 +493,12 @@ impl<'s> Trial<'s> {
         })
     }
 
-    /// Decides whether this configuration meets each target, with enough runs for a report.
+    /// Gives a trial that has been decided the further runs that a report of each target needs.
     pub(super) fn run_and_assess<E>(
         &mut self,
         source: PlanRuns<'_, E>,
         purpose: &str,
     ) -> Result<Assessment, E> {
-        // A search that only decides this configuration must reach the same verdict.
-        self.decide(source, purpose)?;
         let reported_runs =
             effort::reported_runs(self.situation.scenario(), self.evaluator.judge().limit());
         self.extend_all(reported_runs, source, purpose)?;
@@ -501,18 +507,17 @@ impl<'s> Trial<'s> {
         Ok(self.assess())
     }
 
-    fn target_results(&self) -> Vec<TargetResult> {
-        self.evaluator.target_results(&|case| self.situation.failed_part(case))
+    pub(super) fn target_results(&self) -> Vec<TargetResult> {
+        self.evaluator.with_runs().target_results(&|case| self.situation.failed_part(case))
     }
 
-    /// Like [`Self::decide`], but also returns the result of each target.
-    pub(super) fn evaluation<E>(
-        &mut self,
-        source: PlanRuns<'_, E>,
-        purpose: &str,
-    ) -> Result<Evaluation, E> {
-        let verdict = self.decide(source, purpose)?;
-        Ok(Evaluation { verdict, targets: self.target_results() })
+    /// Returns the results that have given this `verdict`.
+    pub(super) fn evaluation(&self, verdict: TargetVerdict) -> Evaluation {
+        Evaluation {
+            verdict,
+            targets: self.target_results(),
+            blind_spots: self.situation.blind_spots.find(self),
+        }
     }
 
     fn fault_warning(&self, runs: &[RunObservation]) -> Option<String> {
@@ -522,8 +527,9 @@ impl<'s> Trial<'s> {
     }
 
     /// Summarizes the runs so far. Every case must have at least one run.
-    pub(super) fn assess(&self) -> Assessment {
+    fn assess(&self) -> Assessment {
         let Self { situation, evaluator, .. } = self;
+        let scenario = situation.scenario();
         let (worst_case, _) = evaluator.limiting_case();
         let observations = evaluator.runs(worst_case);
         let counts = Counters::mean(&observations.iter().map(|run| run.counts).collect::<Vec<_>>());
@@ -535,11 +541,12 @@ impl<'s> Trial<'s> {
             })
         };
         let mut assessment = Assessment {
+            kind: situation.kind.clone(),
+            expected_faxes: scenario.expected_faxes_in(scenario.measured_window()),
             verdict: evaluator.verdict(),
             targets: self.target_results(),
             failed_part: situation.failed_part(worst_case),
             busy_hours: situation.busy_hours(),
-            peak_hours: situation.peak_hours(),
             late_limits: situation
                 .criteria
                 .claims
@@ -549,7 +556,9 @@ impl<'s> Trial<'s> {
             blind_spots: situation.blind_spots.find(self),
             fault_warning: self.fault_warning(observations),
             counts,
-            main_wait: None,
+            hidden_busy_calls: situation.hidden_busy_calls.as_ref().and_then(|(metric, check)| {
+                Some((metric.clone(), situation.criteria.estimate(check, observations).value()?))
+            }),
             in_use: (0..observations[0].in_use.len()).map(hourly_usage).collect(),
             runs: if evaluator.is_exact(worst_case) { 1 } else { observations.len() as u32 },
         };
@@ -559,35 +568,13 @@ impl<'s> Trial<'s> {
         {
             assessment.verdict = TargetVerdict::Undecided;
         }
-        assessment.main_wait = self.main_wait(&assessment);
         assessment
     }
+}
 
-    /// Returns the root cause of the most common kind of wait among outgoing faxes, or `None` if
-    /// too few faxes are affected.
-    fn main_wait(&self, assessment: &Assessment) -> Option<Counter> {
-        /// The lines count as saturated if their mean utilisation in the busiest hour is at least
-        /// this.
-        const SATURATED: f64 = 0.95;
-        let counts = &assessment.counts;
-        let dominant =
-            Counter::WAITS.into_iter().max_by(|a, b| counts.get(*a).total_cmp(&counts.get(*b)))?;
-        let (_, scenario) = &self.cases[0];
-        let total_capacity =
-            self.situation.resource.as_ref().map(|it| it.total(it.capacity(scenario)));
-        // The first value of `peak_use` is the highest hourly mean of the lines or channels in use.
-        let is_saturated = total_capacity
-            .is_some_and(|total| assessment.peak_use()[0] >= SATURATED * f64::from(total));
-        // `WaitedForServer` includes waiting for disk space. When all lines are busy, the disks
-        // fill with faxes that wait for a line, so the lines are the root cause.
-        let root_cause = if dominant == Counter::WaitedForServer && is_saturated {
-            Counter::WaitedForLine
-        } else {
-            dominant
-        };
-        (counts.get(dominant) > MIN_WAIT_FRACTION * counts.get(Counter::OutboundOffered))
-            .then_some(root_cause)
-    }
+fn run_of<'s>(situation: &'s Situation, cases: &[(usize, Scenario)], run: &CaseRun) -> RunSpec<'s> {
+    let (case, scenario) = &cases[run.case];
+    situation.run(*case, scenario, run.extent, run.replication)
 }
 
 /// Turns the runs that an evaluator asks for into scenarios.
@@ -603,11 +590,8 @@ impl<E> RunSource<CaseRun, RunObservation, E> for TrialRuns<'_, E> {
         purpose: &str,
         runs: &[CaseRun],
     ) -> Result<Vec<Measured<RunObservation>>, E> {
-        let mut specs = Vec::new();
-        for run in runs {
-            let (case, scenario) = &self.cases[run.case];
-            specs.push(self.situation.run(*case, scenario, run.extent, run.replication));
-        }
+        let specs: Vec<_> =
+            runs.iter().map(|run| run_of(self.situation, self.cases, run)).collect();
         self.source.fetch(purpose, &specs)
     }
 }

@@ -33,7 +33,7 @@ use crate::base::ids::Part;
 use crate::base::ordering::CompactSet;
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::{Arrivals, LoadedScenario, MetricClaim, NetworkGraph, Scenario, Traffic};
-use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
+use crate::sizing::results::capacity::{OutageSpec, SituationKind};
 
 /// One scenario of a situation. For example, "server down" has one case for each server.
 #[derive(Clone, Debug)]
@@ -125,9 +125,7 @@ pub(crate) fn expand(kind: &SituationKind, mut scenario: Scenario) -> Result<Vec
     for parts in parts::failure_sets(subject, &scenario)? {
         let outage = Outage::new(&scenario, parts, *at, *duration);
         let mut scenario = scenario.clone();
-        if !matches!(subject, OutageSubject::Scripted(_)) {
-            outage.add_to(&mut scenario);
-        }
+        outage.add_to(&mut scenario);
         cases.push(Case { scenario, outage: Some(outage) });
     }
     Ok(cases)

@@ -92,7 +92,6 @@ pub(super) fn failure_sets(
     let (named, server_count, trunk_count) = match subject {
         OutageSubject::EachServer => (Vec::new(), 1, 0),
         OutageSubject::EachTrunk => (Vec::new(), 0, 1),
-        OutageSubject::Scripted(component) => (vec![component.part], 0, 0),
         OutageSubject::Selection(PartSelection { named, servers, trunks, .. }) => {
             (named.iter().map(|component| component.part).collect(), *servers, *trunks)
         }

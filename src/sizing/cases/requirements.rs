@@ -1,14 +1,14 @@
 //! What a site must achieve: the targets, and the situations in which they must hold.
 
 use super::error::CaseError;
-use super::{situations, times};
+use super::{period_of, situations, times};
 use crate::analysis::experiment::default_targets::{
     VOICE_BLOCKING, default_targets, voice_metrics, with_deadline_targets,
 };
 use crate::base::units::{Span, Time};
 use crate::scenario::calendar::Moment;
 use crate::scenario::{Comparison, LoadedScenario, MetricClaim};
-use crate::sizing::cases::criteria::{Criteria, Period, Targets};
+use crate::sizing::cases::criteria::{Criteria, Targets};
 use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
 
 /// The user's requirements as text. Names of parts and metrics are resolved for each candidate
@@ -83,42 +83,36 @@ impl Requirements<'_> {
         Ok(outages)
     }
 
-    /// Returns the baseline and the other situations, each with its targets. Outages at further times
-    /// come last, so that the rest keep their positions, and times are left out if no target
-    /// covers their traffic.
-    pub(crate) fn situations(
-        &self,
-        loaded: &LoadedScenario,
-    ) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
+    /// Returns the [`Self::targets`], and those for voice calls.
+    pub(crate) fn with_voice(&self, loaded: &LoadedScenario) -> Result<Targets, CaseError> {
         let mut targets = self.targets(loaded)?;
         add_voice_targets(&mut targets, loaded);
-        let mut listed = vec![(SituationKind::Baseline, targets.clone())];
-        let mut at_further_times = Vec::new();
-        let mut add = |kinds: Vec<SituationKind>, targets: &Targets| {
-            let outages: Vec<_> =
-                kinds.iter().filter_map(|kind| Some(kind.outage()?.window)).collect();
-            let targets = targets.for_times(&loaded.scenario, &outages);
-            let is_covered = |kind: &SituationKind| {
-                let period =
-                    kind.outage().map_or(Period::WholeRun, |outage| Period::Outage(outage.window));
-                !Criteria::new(&loaded.scenario, &targets, period).checks.is_empty()
-            };
-            let first = kinds.iter().position(is_covered).unwrap_or(0);
-            let mut situations = kinds.into_iter().skip(first);
-            listed.extend(situations.next().map(|kind| (kind, targets.clone())));
-            for mut kind in situations.filter(is_covered) {
-                kind.mark_as_further_time();
-                at_further_times.push((kind, targets.clone()));
-            }
-        };
-        for text in self.situations {
-            let (kinds, own_targets) = self.parse_situation(text, loaded).map_err(|cause| {
-                CaseError::InSituation { text: text.clone(), cause: Box::new(cause) }
-            })?;
-            add(kinds, own_targets.as_ref().unwrap_or(&targets));
+        Ok(targets)
+    }
+
+    /// Returns the situation at `index` with its targets. An outage without a time is followed by its copies
+    /// for the further times at which a target covers traffic.
+    pub(crate) fn situation(
+        &self,
+        index: usize,
+        loaded: &LoadedScenario,
+    ) -> Result<(Vec<SituationKind>, Targets), CaseError> {
+        let text = &self.situations[index];
+        let (mut kinds, own_targets) = self.parse_situation(text, loaded).map_err(|cause| {
+            CaseError::InSituation { text: text.clone(), cause: Box::new(cause) }
+        })?;
+        let targets = own_targets.map_or_else(|| self.with_voice(loaded), Ok)?;
+        let outages: Vec<_> = kinds.iter().filter_map(|kind| Some(kind.outage()?.window)).collect();
+        let targets = targets.for_times(&loaded.scenario, &outages);
+        let first = kinds[0].clone();
+        kinds.retain(|kind| {
+            !Criteria::new(&loaded.scenario, &targets, period_of(kind)).checks.is_empty()
+        });
+        if kinds.is_empty() {
+            kinds.push(first);
         }
-        listed.extend(at_further_times);
-        Ok(listed)
+        kinds[1..].iter_mut().for_each(SituationKind::mark_as_further_time);
+        Ok((kinds, targets))
     }
 
     /// Returns a situation with its copies for further times, and its own targets if it has any.

@@ -38,6 +38,16 @@ pub(crate) fn overrides_of(texts: &[String]) -> Vec<Vec<String>> {
     variants
 }
 
+/// Returns the highest multiple of the volume in any of the situations `texts`, which is at least 1.
+pub(crate) fn highest_growth(texts: &[String]) -> f64 {
+    let mut growth = 1.0_f64;
+    for text in texts {
+        let (description, _) = text.split_once(": ").unwrap_or((text, ""));
+        growth = description.split(" and ").filter_map(parse_load_factor).fold(growth, f64::max);
+    }
+    growth
+}
+
 /// Parses a situation without its targets: one change, or several that are joined by "and".
 fn parse_kinds(
     description: &str,

@@ -21,6 +21,8 @@ pub(super) struct Site {
     pub(super) chosen_parts: Vec<String>,
     /// The size below which no new server or trunk goes, if the targets ignore some of its calls.
     pub(super) least_new_size: u32,
+    /// Whether all parts that have the same size get the same new one, whatever their places.
+    pub(super) keeps_equal_sizes: bool,
 }
 
 /// The site after some actions.
@@ -151,6 +153,9 @@ impl Structure {
                     likeness.push(index);
                 }
             }
+            if site.keeps_equal_sizes {
+                likeness.clear();
+            }
             let new_name = (owned == 0).then_some(name);
             let mut least = if owned > 0 {
                 size
@@ -221,6 +226,9 @@ pub(super) struct Candidate {
 }
 
 impl Candidate {
+    /// The lines or channels that are added in turn to a design that full runs do not confirm.
+    pub(super) const MARGINS: [u32; 3] = [1, 2, 4];
+
     /// Gives all parts at least `size` lines or channels.
     pub(super) fn new(structure: &Rc<Structure>, size: u32) -> Self {
         Self { structure: Rc::clone(structure), sizes: CompactMap::new() }
@@ -275,6 +283,42 @@ impl Candidate {
             }
         }
         start
+    }
+
+    /// Returns this candidate with `margin` more in each reservation, and on each part that has grown or has a
+    /// reservation. If there is no such part, all grow.
+    pub(super) fn with_margin(&self, site: &Site, margin: u32) -> Self {
+        let mut groups = self.structure.groups.clone();
+        groups.retain(|group| self.size_of(group) > group.owned || self.reserved_on(group) > 0);
+        let mut grown = self.clone();
+        for group in if groups.is_empty() { &self.structure.groups } else { &groups } {
+            grown = grown.resized(slice::from_ref(group), self.size_of(group) + margin);
+        }
+        grown.with_structure(&self.with_raised_reservations(site, margin))
+    }
+
+    /// Returns the structure of this candidate with `step` more lines or channels in each reservation.
+    pub(super) fn with_raised_reservations(&self, site: &Site, step: u32) -> Rc<Structure> {
+        let mut actions = self.structure.applied();
+        for action in &mut actions {
+            if let Action::Reserve(_, count) | Action::ReserveOn(_, count, _) = action {
+                *count += step;
+            }
+        }
+        Structure::new(site, actions)
+    }
+
+    /// Returns the lines or channels that this candidate newly reserves on the parts of `group`.
+    pub(super) fn reserved_on(&self, group: &SizeGroup) -> u32 {
+        for (_, edit) in &self.structure.edits {
+            if let ChangeKind::Reserved { item, parts, count } = &edit.kind
+                && *item == group.item
+                && parts.contains(&group.parts[0])
+            {
+                return *count;
+            }
+        }
+        0
     }
 
     pub(super) fn scenario(&self) -> Scenario {

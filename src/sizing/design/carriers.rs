@@ -26,6 +26,7 @@ impl Search<'_, '_> {
             set: alternative.set.clone(),
             chosen_parts: self.site.chosen_parts.clone(),
             least_new_size: self.site.least_new_size,
+            keeps_equal_sizes: false,
         };
         let mut actions = design.structure.actions.clone();
         actions.retain(|action| action.new_part().is_none_or(|part| part.item != Item::Trunk));

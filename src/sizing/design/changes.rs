@@ -3,7 +3,7 @@
 use std::slice;
 
 use super::acceptance::Tolerance;
-use super::actions::{Edit, without};
+use super::actions::{Action, Edit, without};
 use super::binding::Case;
 use super::candidate::{Candidate, SizeGroup, Structure};
 use super::{Search, SearchError};
@@ -18,6 +18,26 @@ use crate::sizing::results::proposal::{Change, ChangeKind, ChangedKey, Delay, Mi
 pub(super) struct ListedChange {
     pub(super) change: Change,
     pub(super) reverted: Candidate,
+    pub(super) source: ChangeSource,
+}
+
+/// The part of a candidate that a change describes.
+pub(super) enum ChangeSource {
+    Actions(Vec<Action>),
+    Size(SizeGroup),
+}
+
+impl ListedChange {
+    /// Returns whether `candidate`, which was given this change, has all that the change needs.
+    pub(super) fn is_made_in(&self, candidate: &Candidate) -> bool {
+        match &self.source {
+            ChangeSource::Actions(actions) => {
+                let applied = candidate.structure.applied();
+                actions.iter().any(|action| applied.contains(action))
+            }
+            ChangeSource::Size(_) => true,
+        }
+    }
 }
 
 impl Search<'_, '_> {
@@ -26,10 +46,10 @@ impl Search<'_, '_> {
         &mut self,
         design: &Candidate,
         outcome: &PolicyFindings,
-    ) -> Result<Vec<Change>, SearchError> {
-        let mut changes = Vec::new();
-        for ListedChange { mut change, reverted } in self.list_changes(design)? {
-            change.reason = self.reason(&change.kind, &reverted, design)?;
+    ) -> Result<Vec<ListedChange>, SearchError> {
+        let mut changes = self.list_changes(design)?;
+        for ListedChange { change, reverted, .. } in &mut changes {
+            change.reason = self.reason(&change.kind, reverted, design)?;
             if let ChangeKind::NewPart(part) = &mut change.kind {
                 for moved in
                     outcome.failures.iter().flat_map(|failure| &failure.impact.moved_numbers)
@@ -41,7 +61,6 @@ impl Search<'_, '_> {
                 part.numbers.stable_sort();
                 part.numbers.dedup();
             }
-            changes.push(change);
         }
         Ok(changes)
     }
@@ -67,7 +86,12 @@ impl Search<'_, '_> {
                 }
             }
             let others = Structure::new(&self.site, without(&structure.applied(), &action));
-            steps.push((edit, cost, design.with_structure(&others)));
+            steps.push((
+                edit,
+                cost,
+                design.with_structure(&others),
+                ChangeSource::Actions(vec![action]),
+            ));
         }
         for (group, size) in enlarged {
             let kind = ChangeKind::Capacity {
@@ -81,14 +105,16 @@ impl Search<'_, '_> {
                 edit,
                 group.cost(size, &self.prices),
                 design.resized(slice::from_ref(&group), 0),
+                ChangeSource::Size(group),
             ));
         }
         steps.stable_sort_by_key(|(edit, ..)| position(&edit.kind, structure));
         let proposed = self.site.loaded.with_overrides(&design.options())?;
         let mut changes = Vec::new();
-        for (Edit { kind, set }, cost, reverted) in steps {
+        for (Edit { kind, set }, cost, reverted, source) in steps {
             let keys = changed_keys(&set, &self.site.loaded, &proposed);
-            add_change(&mut changes, Change { kind, keys, cost, reason: None }, reverted);
+            let change = Change { kind, keys, cost, reason: None };
+            add_change(&mut changes, ListedChange { change, reverted, source });
         }
         Ok(changes)
     }
@@ -204,15 +230,22 @@ fn position(change: &ChangeKind, structure: &Structure) -> (u8, usize, bool) {
 }
 
 /// Assumptions about parts of one kind become one change.
-fn add_change(changes: &mut Vec<ListedChange>, change: Change, reverted: Candidate) {
-    if let ChangeKind::Redundant { parts: added, kind: added_kind } = &change.kind {
-        for ListedChange { change: known, .. } in changes.iter_mut() {
-            if let ChangeKind::Redundant { parts, kind } = &mut known.kind
-                && kind == added_kind
+fn add_change(changes: &mut Vec<ListedChange>, added: ListedChange) {
+    if let (
+        ChangeKind::Redundant { parts: new_parts, kind: new_kind },
+        ChangeSource::Actions(new_actions),
+    ) = (&added.change.kind, &added.source)
+    {
+        for ListedChange { change, source, .. } in changes.iter_mut() {
+            if let (ChangeKind::Redundant { parts, kind }, ChangeSource::Actions(actions)) =
+                (&mut change.kind, source)
+                && kind == new_kind
             {
-                return parts.insert(0, added[0].clone());
+                parts.insert(0, new_parts[0].clone());
+                actions.extend_from_slice(new_actions);
+                return;
             }
         }
     }
-    changes.push(ListedChange { change, reverted });
+    changes.push(added);
 }

@@ -15,9 +15,9 @@
 //! steps 1 to 3.
 //!
 //! `screening` makes the short `runs` of a `candidate`, and `acceptance` judges them. `changes` describes the
-//! result, and `carriers` an alternative to its new trunks. `remedies` picks from the same actions those that may
-//! help in one failure, and `bottlenecks` those for a plan. `for_plan` runs the loop without new parts, in the
-//! situations of a plan.
+//! result, `steps` orders it, and `carriers` finds an alternative to its new trunks. `remedies` picks from the same
+//! actions those that may help in one failure, and `bottlenecks` tests them for a plan. `for_plan` runs the loop
+//! without new parts, in the rows of a plan.
 
 mod acceptance;
 mod actions;
@@ -37,8 +37,10 @@ mod reservation_sizing;
 mod reservations;
 mod runs;
 mod screening;
+mod settling;
 mod sizer;
 mod sizing;
+mod steps;
 #[cfg(test)]
 mod tests;
 mod voice;
@@ -48,11 +50,11 @@ use std::rc::Rc;
 use self::acceptance::Tolerance;
 use self::actions::Action;
 use self::binding::{BindingCases, Case};
-pub(crate) use self::bottlenecks::{add_changes, change_for};
+pub(crate) use self::bottlenecks::find_bottlenecks;
 use self::candidate::{Candidate, Site, Structure};
 use self::cheapen::CheapenedDesign;
 use self::confirmation::Confirmer;
-pub(crate) use self::for_plan::{DesignJudge, PlanDesigner};
+pub(crate) use self::for_plan::{DesignJudge, PlanDesigner, resizing_changes};
 pub(crate) use self::remedies::{Remedy, RemedyList};
 pub(crate) use self::runs::SearchRun;
 use self::runs::{SearchRuns, SearchSource};
@@ -66,6 +68,7 @@ use crate::sizing::capacity::missing_targets;
 use crate::sizing::cases::CaseError;
 use crate::sizing::cases::evaluation::FaxBudget;
 use crate::sizing::failures::design::{FailoverDesign, FailureQuery};
+use crate::sizing::results::design::Design;
 use crate::sizing::results::failover::PolicyFindings;
 use crate::sizing::results::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
 
@@ -112,8 +115,8 @@ pub(crate) fn propose(
     }
     let mut proposal = Proposal {
         servers_that_fail_faxes,
-        changes: Vec::new(),
-        set: Vec::from_iter(policy),
+        design: Design { changes: Vec::new(), set: Vec::from_iter(policy) },
+        steps: Vec::new(),
         prices: price_list(&loaded.scenario.design),
         outcome: None,
         kept: loaded.scenario.design.keep.clone().unwrap_or_default(),
@@ -121,6 +124,7 @@ pub(crate) fn propose(
         allows_queue: loaded.scenario.design.allows_queue(),
         has_chosen_time: request.at.is_some(),
         existing_carriers: None,
+        is_unsettled: false,
         is_cut_short: false,
     };
     if matches!(findings.verdict(), None | Some(TargetVerdict::Yes)) {
@@ -131,9 +135,14 @@ pub(crate) fn propose(
     let erlang_size = sizing::erlang_size(&loaded.scenario, &outages);
     let counts_all_calls = missing_targets(&loaded.scenario, &request.targets.claims).is_empty();
     let least_new_size = if counts_all_calls { 1 } else { erlang_size };
-    let site =
-        Site { loaded, set: Vec::new(), chosen_parts: request.parts.clone(), least_new_size };
-    let set = [&request.set[..], &proposal.set].concat();
+    let site = Site {
+        loaded,
+        set: Vec::new(),
+        chosen_parts: request.parts.clone(),
+        least_new_size,
+        keeps_equal_sizes: false,
+    };
+    let set = [&request.set[..], &proposal.design.set].concat();
     let request = FailureQuery {
         set,
         policies: Vec::new(),
@@ -161,11 +170,11 @@ pub(crate) fn propose(
     match search.complete(&mut proposal) {
         Err(SearchError::Stopped) => {
             let changes = search.list_changes(&search.best_so_far)?;
-            proposal.changes = changes.into_iter().map(|listed| listed.change).collect();
+            proposal.design.changes = changes.into_iter().map(|listed| listed.change).collect();
         }
         result => result?,
     }
-    proposal.set.extend(search.best_so_far.options());
+    proposal.design.set.extend(search.best_so_far.options());
     Ok(proposal)
 }
 
@@ -211,10 +220,18 @@ impl Search<'_, '_> {
         let design = self.find_design()?;
         proposal.is_cut_short = self.is_cut_short;
         let outcome = self.confirmer.findings(&design, &mut self.runs)?;
+        let settled = self.settle(design, outcome)?;
+        proposal.is_unsettled = settled.is_unsettled;
+        self.best_so_far = settled.design.clone();
         self.runs.stage = "finding the reasons";
-        proposal.changes = self.explained_changes(&design, &outcome)?;
-        proposal.existing_carriers = self.carrier_alternative(&design, &proposal.changes)?;
-        proposal.outcome = Some(outcome);
+        let changes = self.explained_changes(&settled.design, &settled.outcome)?;
+        self.runs.stage = "ordering the changes";
+        let steps = self.steps(&settled.design, &changes, &settled.outcome)?;
+        let changes: Vec<_> = changes.into_iter().map(|listed| listed.change).collect();
+        proposal.existing_carriers = self.carrier_alternative(&settled.design, &changes)?;
+        proposal.design.changes = changes;
+        proposal.steps = steps;
+        proposal.outcome = Some(settled.outcome);
         Ok(())
     }
 

@@ -8,7 +8,7 @@ use super::runs::{CaseRuns, SearchRuns};
 use crate::analysis::experiment::outage::Outage;
 use crate::analysis::experiment::run_source::CaseRun;
 use crate::base::ordering::CompactMap;
-use crate::record::window::Window;
+use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::simulation;
@@ -56,8 +56,16 @@ impl TimedTargets {
 
     /// Returns the runs of `candidate` in which the parts of `failure` are down.
     fn runs_of(&self, candidate: &Candidate, failure: Option<&str>) -> CaseRuns<'_> {
+        self.runs_with_probes(candidate, failure, self.criteria.checked_probes())
+    }
+
+    fn runs_with_probes<'p>(
+        &self,
+        candidate: &Candidate,
+        failure: Option<&str>,
+        probes: &'p [WindowedMetric],
+    ) -> CaseRuns<'p> {
         let Self { outage, first_seed, .. } = *self;
-        let probes = self.criteria.checked_probes();
         let failure = failure.and_then(|name| candidate.structure.failure(name));
         let parts = failure.map_or_default(|failure| failure.parts.clone());
         let mut scenario = candidate.scenario();
@@ -85,6 +93,12 @@ impl TimedTargets {
 pub(super) struct Screening {
     pub(super) results: Vec<TargetResult>,
     pub(super) runs: u32,
+}
+
+/// The mean number of harmed faxes in the short runs of one case.
+pub(super) struct Harm {
+    pub(super) undelivered: f64,
+    pub(super) late: f64,
 }
 
 /// The runs that a case gets.
@@ -235,6 +249,40 @@ impl Screener {
         drop(case_runs);
         self.known.insert(key, screening.clone());
         Ok(screening)
+    }
+
+    /// Returns the harm to `candidate` in the pilots of each of `cases`. A case without a failure has the same faxes
+    /// as the failures at its time.
+    pub(super) fn count_harm(
+        &self,
+        candidate: &Candidate,
+        cases: &[Case],
+        runs: &mut SearchRuns<'_>,
+    ) -> Result<Vec<Harm>, SearchError> {
+        let probes = ["undelivered", "late"]
+            .map(|metric| WindowedMetric { metric: metric.to_owned(), window: None });
+        let mut wanted = Vec::new();
+        for case in cases {
+            let time = if let Trial::Screening(time) = case.trial { time } else { 0 };
+            let targets = &self.outage_targets[time];
+            wanted.push((
+                targets.runs_with_probes(candidate, case.failure.as_deref(), &probes),
+                targets.pilot_runs,
+            ));
+        }
+        let batch: Vec<_> =
+            wanted.iter().flat_map(|(case_runs, count)| case_runs.list(1..=*count)).collect();
+        let mut results = runs.fetch(&batch)?.into_iter();
+        let mut harms = Vec::new();
+        for &(_, count) in &wanted {
+            let mut harm = Harm { undelivered: 0.0, late: 0.0 };
+            for run in results.by_ref().take(count as usize) {
+                harm.undelivered += run.value[0].unwrap_or(0.0) / f64::from(count);
+                harm.late += run.value[1].unwrap_or(0.0) / f64::from(count);
+            }
+            harms.push(harm);
+        }
+        Ok(harms)
     }
 
     /// Returns the pilot of `candidate` in a `case` that it must survive.

@@ -59,7 +59,7 @@ impl Failover {
     /// is redundant.
     pub fn proposal(&self) -> Option<(&[String], TargetVerdict)> {
         let proposal = &self.decision.as_ref()?.proposal;
-        Some((&proposal.set, proposal.outcome.as_ref()?.verdict()?))
+        Some((&proposal.design.set, proposal.outcome.as_ref()?.verdict()?))
     }
 
     /// Returns what `faxsim failover --json` prints, with the harm of each failure and any warnings.
@@ -88,7 +88,9 @@ impl Analysis {
     pub fn failover(&self, request: &FailoverRequest) -> Result<Failover, AnalysisError> {
         let mut request = request.clone();
         request.options.set = self.site().overrides().to_vec();
-        let result = self.judge_failures(&request, &self.failure_studies(&request)?)?;
+        let studies = self.failure_studies(&request)?;
+        let mut result = self.judge_failures(&request, &studies)?;
+        self.add_proposal(&request, &studies, &mut result)?;
         self.check_finished(&result).map(|()| result)
     }
 
@@ -109,8 +111,8 @@ impl Analysis {
     ) -> Result<Failover, AnalysisError> {
         let mut by_file =
             studies.iter().map(|study| study.findings(request)).collect::<Result<Vec<_>, _>>()?;
-        let (last, mut decision) = (studies.len() - 1, None);
-        if let ([study], [findings]) = (studies, &mut by_file[..]) {
+        let last = studies.len() - 1;
+        if let [findings] = &mut by_file[..] {
             let scenario =
                 Scenario { policy: findings.main().policy, ..self.site().scenario.clone() };
             findings.year = year::analyse(&scenario, &mut &self.store)?;
@@ -118,14 +120,7 @@ impl Analysis {
             if findings.policies.len() == 1 {
                 findings.batch_advice = request.batch_advice(self.site(), findings, &self.store)?;
             }
-            if let Some(file) = &request.proposed_file {
-                self.store.monitor.set_searching(true);
-                let result = request.decide(study, (self.site(), findings), file, &self.store);
-                self.store.monitor.set_searching(false);
-                decision = Some(result?);
-            }
         }
-        self.store.note_saved_runs();
         let set = Vec::from_iter(
             request.options.policies.first().map(|policy| format!("policy={policy}")),
         );
@@ -136,8 +131,26 @@ impl Analysis {
                 .iter()
                 .map(|file| file.changes_from(&self.files[0], &set))
                 .collect(),
-            decision,
+            decision: None,
             file: self.files[last].loaded.file().name.to_owned(),
         })
+    }
+
+    /// Searches for a design, if `request` names a file for one. `result` has the failures of `studies`.
+    pub(crate) fn add_proposal(
+        &self,
+        request: &FailoverRequest,
+        studies: &[FailureStudy<'_>],
+        result: &mut Failover,
+    ) -> Result<(), AnalysisError> {
+        if let ([study], Some(file)) = (studies, &request.proposed_file) {
+            self.store.monitor.set_searching(true);
+            let decision =
+                request.decide(study, (self.site(), result.findings()), file, &self.store);
+            self.store.monitor.set_searching(false);
+            result.decision = Some(decision?);
+        }
+        self.store.note_saved_runs();
+        Ok(())
     }
 }

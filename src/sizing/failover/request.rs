@@ -21,8 +21,6 @@ pub struct FailoverRequest {
     pub(crate) proposed_file: Option<String>,
     /// Whether shards must have made the first runs.
     pub(crate) is_merge: bool,
-    /// Whether no output has the remedies.
-    pub(crate) skips_remedies: bool,
 }
 
 /// The options that determine the results of single runs.
@@ -158,7 +156,7 @@ impl CaseOptions {
             policies,
             parts: self.parts.clone(),
             tries_pairs: self.pairs,
-            tries_remedies: true,
+            tries_remedies: !self.parts.is_empty(),
             at: self.at.as_ref().map(parse_start).transpose()?,
             duration: self.duration.as_ref().map(parse_duration).transpose()?,
             targets: Requirements { targets: &self.targets, ..Requirements::default() }

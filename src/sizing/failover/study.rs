@@ -68,7 +68,7 @@ impl Analysis {
         let loaded = file.loaded.file().load(options.set.clone())?;
         let mut query = options.query(file.loaded.file(), &loaded)?;
         query.compares_times |= self.files.len() > 1;
-        query.tries_remedies = !request.skips_remedies && self.files.len() == 1;
+        query.tries_remedies &= self.files.len() == 1;
         let pairs = query.max_pairs(&loaded.scenario);
         let most_runs = pairs * u64::from(count) * query.policies.len().max(1) as u64;
         if most_runs > MANY_RUNS {
@@ -85,15 +85,12 @@ impl Analysis {
                 .work_peaks
                 .extend(self.store.work_peaks(&other.loaded.file().load(set)?.scenario)?);
         }
-        let mut design = FailoverDesign::new(&query, &loaded.scenario)?;
+        let design = FailoverDesign::new(&query, &loaded.scenario)?;
         if query.tries_pairs {
             monitor.note(&format!(
                 "the failures and their pairs need {} runs",
                 design.run_count(count)
             ));
-        }
-        if self.files.len() > 1 {
-            design.clear_remedies();
         }
         Ok((query, design))
     }

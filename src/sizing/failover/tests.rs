@@ -34,7 +34,7 @@ impl Outcome {
 fn failover(source: &ErlangRuns, site: &str, request: &FailoverRequest) -> Outcome {
     let loaded = parse("office.toml", site, &Overrides::default()).unwrap();
     let mut query = request.options.query(loaded.file(), &loaded).unwrap();
-    query.tries_remedies = !request.skips_remedies;
+    query.tries_remedies = false;
     let design = FailoverDesign::new(&query, &loaded.scenario).unwrap();
     let columns = design.column_metrics();
     let mut case_runs = |_: &str, runs: &[(usize, u32)]| {
@@ -58,14 +58,13 @@ fn failover(source: &ErlangRuns, site: &str, request: &FailoverRequest) -> Outco
         &|_| {},
     );
     let proposal = proposal.unwrap();
-    let proposed = loaded.with_overrides(&proposal.set).unwrap().scenario;
+    let proposed = loaded.with_overrides(&proposal.design.set).unwrap().scenario;
     Outcome { findings, proposal: Some((proposal, proposed)) }
 }
 
 /// Returns the request that at most the fraction `limit` of calls is blocked while any of `parts` is down.
 fn request_for(limit: f64, parts: &[&str]) -> FailoverRequest {
     let mut request = FailoverRequest::default().target(&blocking_target(limit));
-    request.skips_remedies = true;
     for part in parts {
         request = request.part(part);
     }
@@ -151,7 +150,10 @@ fn at_most_one_verdict_in_twenty_is_wrong_near_the_limit() {
 fn site_that_survives_every_failure_needs_no_change() {
     let site = loss_site(5.0, "servers.fax = { count = 2, lines = 12 }");
     let (proposal, _) = proposal_for(0, &site, request_for(0.05, &["fax1", "fax2"]));
-    assert_eq!((verdict_of(&proposal), proposal.changes.len()), (Some(TargetVerdict::Yes), 0));
+    assert_eq!(
+        (verdict_of(&proposal), proposal.design.changes.len()),
+        (Some(TargetVerdict::Yes), 0)
+    );
 }
 
 /// Short runs size the design, and count a size that they cannot decide as too small.
@@ -164,9 +166,9 @@ fn proposed_lines_are_enough_with_at_most_one_to_spare() {
         let parts = "servers.fax = { count = 2, lines = 2 }\ndesign.keep = ['count']";
         let request = request_for(limit_that_needs(needed, erlangs), &["fax1", "fax2"]);
         let (proposal, site) = proposal_for(seed, &loss_site(erlangs, parts), request);
-        assert_eq!(verdict_of(&proposal), Some(TargetVerdict::Yes), "{:?}", proposal.set);
+        assert_eq!(verdict_of(&proposal), Some(TargetVerdict::Yes), "{:?}", proposal.design.set);
         for lines in lines_of(&site) {
-            assert!((needed..=needed + 1).contains(&lines), "{needed}: {:?}", proposal.set);
+            assert!((needed..=needed + 1).contains(&lines), "{needed}: {:?}", proposal.design.set);
         }
     }
 }

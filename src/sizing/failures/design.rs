@@ -278,11 +278,6 @@ impl<'a> FailoverDesign<'a> {
         })
     }
 
-    /// Leaves the remedies out of the analysis.
-    pub(crate) fn clear_remedies(&mut self) {
-        self.remedies.fill_with(Vec::new);
-    }
-
     /// Returns the number under which the auxiliary runs of `case` are kept.
     pub(super) const fn auxiliary_of(&self, case: usize) -> usize {
         case + self.cases.len()

@@ -1,5 +1,5 @@
 //! Contingency analysis (N-1): fails each part in turn, compares the runs with those of the same
-//! traffic without the failure, and simulates remedies for the worst failures. The caller supplies
+//! traffic without the failure, and simulates remedies for the parts that the user names. The caller supplies
 //! the runs.
 //!
 //! - `selection` chooses which parts fail.
@@ -37,14 +37,11 @@ use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
 use crate::sizing::cases::moved_numbers;
 use crate::sizing::results::capacity::{TargetResult, keep_worse_results};
 use crate::sizing::results::failover::{
-    DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
+    FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
 };
 
 /// The number of runs of each case, unless the user chooses it.
 pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;
-/// The number of failures for which remedies are simulated.
-const REMEDIED_FAILURES: usize = 3;
-
 /// The usual runs after which the verdict on a remedy stays inconclusive. Remedies are ranked by their harm.
 const REMEDY_RUNS: u32 = 50;
 
@@ -461,46 +458,11 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         Ok(evaluator.target_results(&|_| None))
     }
 
-    /// Returns the indices of those of the first policy's `failures` that get remedies: the worst of
-    /// each kind, or all if the user chose them.
-    fn failures_to_remedy(&self, failures: &[FailureFinding]) -> Vec<usize> {
-        let design = self.design;
-        let needs_remedy = |index: &usize| {
-            let impact = &failures[*index].impact;
-            design.has_chosen_parts
-                || impact.is_harmful()
-                || impact.verdict() == Some(TargetVerdict::No)
-        };
-        let mut worst: Vec<_> = (0..failures.len()).filter(needs_remedy).collect();
-        worst.retain(|&index| failures[index].copied_from.is_none());
-        worst.stable_sort_by(|&a, &b| failures[b].impact.compare_failures(&failures[a].impact));
-        if design.has_chosen_parts {
-            return worst;
-        }
-        // Pairs would crowd out the single failures, which are far more likely.
-        let (pairs, singles): (Vec<_>, Vec<_>) =
-            worst.iter().partition(|&&it| failures[it].is_pair());
-        let mut chosen = Vec::new();
-        for group in [singles, pairs] {
-            let mut kinds = Vec::new();
-            let is_new_kind = |&index: &usize| {
-                let failure = &failures[index];
-                // Domains and pairs are of one kind if they get the same remedies.
-                let is_mixed = failure.is_pair() || failure.kind == DOMAIN_KIND;
-                let proposed = design.remedies_of(index).iter().filter(|_| is_mixed);
-                let names: Vec<_> = proposed.map(|it| &it.remedy.description).collect();
-                let is_new = !kinds.contains(&(failure.kind, names.clone()));
-                kinds.push((failure.kind, names));
-                is_new
-            };
-            chosen.extend(group.into_iter().filter(is_new_kind).take(REMEDIED_FAILURES));
-        }
-        chosen
-    }
-
-    /// Simulates the remedies for the worst of the first policy's `failures`.
+    /// Simulates the remedies of the first policy's `failures`, which have some only if the user has named their parts.
     fn add_remedies(&mut self, failures: &mut [FailureFinding]) -> Result<(), E> {
-        let (design, worst) = (self.design, self.failures_to_remedy(failures));
+        let design = self.design;
+        let mut worst: Vec<_> = (0..failures.len()).filter(|_| design.has_chosen_parts).collect();
+        worst.retain(|&index| failures[index].copied_from.is_none());
         let remedies_for = |index: usize| {
             let proposed = design.remedies_of(index).iter();
             proposed.filter(|it| it.cases().all(|case| design.scenario(case).is_some()))

@@ -24,18 +24,15 @@ const VERDICTS_PER_SEARCH: usize = 2;
 const ADVICE_FAXES: f64 = 1_000_000.0;
 const MIN_ADVICE_RUNS: f64 = 1_000.0;
 
-/// The faxes for sizes that nobody will buy, unless those are fewer than [`MIN_UNWANTED_RUNS`] have.
-const UNWANTED_FAXES: f64 = 400_000.0;
-const MIN_UNWANTED_RUNS: f64 = 100.0;
-
 pub(super) struct PlanBudget {
     answer_faxes: f64,
     advice_faxes: f64,
-    unwanted_faxes: f64,
     /// The faxes of the present stage.
     stage: RefCell<FaxBudget>,
     /// The faxes that are kept for the stages after it.
     reserve: Cell<f64>,
+    /// What is known so far, which starts each progress message. An interrupted command prints the last of these.
+    finding: RefCell<String>,
 }
 
 impl PlanBudget {
@@ -47,20 +44,15 @@ impl PlanBudget {
         Self {
             answer_faxes,
             advice_faxes,
-            unwanted_faxes: UNWANTED_FAXES.max(MIN_UNWANTED_RUNS * scenario.simulated_faxes()),
             stage: RefCell::new(FaxBudget::new(answer_faxes)),
             reserve: Cell::new(advice_faxes),
+            finding: RefCell::default(),
         }
     }
 
     /// Returns whether the present stage has no faxes left.
     pub(super) fn is_spent(&self) -> bool {
         self.stage.borrow().is_spent()
-    }
-
-    /// Leaves to the answer only the faxes for sizes that nobody will buy.
-    pub(super) fn start_unwanted_sizes(&self) {
-        self.stage.borrow_mut().limit_to(self.unwanted_faxes);
     }
 
     /// Gives up the rest of the answer's faxes for those of the advice.
@@ -75,6 +67,7 @@ impl PlanBudget {
 }
 
 /// Supplies runs, and charges them to a budget.
+#[derive(Clone, Copy)]
 pub(super) struct BudgetedRuns<'a> {
     pub(super) store: &'a RunStore,
     pub(super) source: &'a dyn PlanSource,
@@ -84,13 +77,27 @@ pub(super) struct BudgetedRuns<'a> {
 }
 
 impl BudgetedRuns<'_> {
-    fn charge(&self, purpose: &str, runs: &[impl KeyedRun]) -> Result<(), AnalysisError> {
+    /// Notes a `finding` on the user's site.
+    pub(super) fn report(&self, finding: String) {
+        if !self.is_optional {
+            self.budget.finding.replace(finding);
+        }
+    }
+
+    /// Returns the progress message for `runs` with this `purpose`.
+    fn charge(&self, purpose: &str, runs: &[impl KeyedRun]) -> Result<String, AnalysisError> {
         if self.is_optional && self.budget.is_spent() {
             return Err(AnalysisError::incomplete("the advice has reached its limit of runs"));
         }
-        self.store.monitor.show_budget(self.budget.spent_fraction(), purpose);
+        // The sizes that the search for advice tries do not hold for the user's site.
+        let purpose = if self.is_optional { "looking for ways to need less" } else { purpose };
+        let message = match self.budget.finding.borrow().as_str() {
+            "" => purpose.to_owned(),
+            finding => format!("{finding}; {purpose}"),
+        };
+        self.store.monitor.show_budget(self.budget.spent_fraction(), &message);
         self.budget.stage.borrow_mut().charge(runs);
-        Ok(())
+        Ok(message)
     }
 }
 
@@ -100,8 +107,11 @@ impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for BudgetedRuns<'_> 
         purpose: &str,
         runs: &[RunSpec<'_>],
     ) -> Result<Vec<Measured<RunObservation>>, AnalysisError> {
-        self.charge(purpose, runs)?;
-        self.source.trials(purpose, runs)
+        self.source.trials(&self.charge(purpose, runs)?, runs)
+    }
+
+    fn prepare(&mut self, purpose: &str, runs: &[RunSpec<'_>]) -> Result<(), AnalysisError> {
+        self.source.prepare(&self.charge(purpose, runs)?, runs)
     }
 }
 
@@ -111,8 +121,7 @@ impl RunSource<SearchRun<'_>, RunRow, AnalysisError> for BudgetedRuns<'_> {
         purpose: &str,
         runs: &[SearchRun<'_>],
     ) -> Result<Vec<Measured<RunRow>>, AnalysisError> {
-        self.charge(purpose, runs)?;
-        self.store.results(purpose, runs)
+        self.store.results(&self.charge(purpose, runs)?, runs)
     }
 }
 
@@ -127,8 +136,6 @@ mod tests {
         let scenario = parse("site", text, &Overrides::default()).unwrap().scenario;
         let budget = PlanBudget::new(&scenario, RunLimit::new(None, &scenario), 1);
         let mut fractions = vec![budget.spent_fraction()];
-        budget.start_unwanted_sizes();
-        fractions.push(budget.spent_fraction());
         budget.stage.borrow_mut().limit_to(-1.0);
         assert!(budget.is_spent());
         fractions.push(budget.spent_fraction());
@@ -136,7 +143,7 @@ mod tests {
         assert!(!budget.is_spent());
         fractions.push(budget.spent_fraction());
         assert!(
-            fractions[0] == 0.0 && fractions.is_sorted() && fractions[3] < 1.0,
+            fractions[0] == 0.0 && fractions.is_sorted() && fractions[2] < 1.0,
             "{fractions:?}"
         );
     }

@@ -2,7 +2,6 @@
 
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::sizing::capacity::candidates::CandidateError;
-use crate::sizing::capacity::designs::MissingPrice;
 use crate::sizing::cases::CaseError;
 
 impl From<CaseError> for AnalysisError {
@@ -13,12 +12,10 @@ impl From<CaseError> for AnalysisError {
 
 impl From<CandidateError> for AnalysisError {
     fn from(error: CandidateError) -> Self {
-        invalid(error)
-    }
-}
-
-impl From<MissingPrice> for AnalysisError {
-    fn from(error: MissingPrice) -> Self {
-        invalid(error)
+        match *error.cause {
+            // The error of a scenario names its place in the file, and the option that caused it.
+            CaseError::Scenario(cause) if error.options.len() == 1 => cause.into(),
+            _ => invalid(error),
+        }
     }
 }

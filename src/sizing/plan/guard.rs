@@ -1,6 +1,5 @@
 //! Lets `faxsim test` guard the answer of a plan, by judging a file's targets as a plan does.
 
-use super::PlanRequest;
 use crate::analysis::Analysis;
 use crate::analysis::error::AnalysisError;
 use crate::base::words::capitalise;
@@ -10,12 +9,13 @@ use crate::record::verdict::{CheckVerdict, JudgedTarget};
 use crate::report::{format, rare_faults};
 use crate::scenario::fault_odds::FaultOdds;
 use crate::scenario::{MetricClaim, Scenario};
-use crate::sizing::capacity::RunSpec;
 use crate::sizing::capacity::candidates::Candidates;
+use crate::sizing::capacity::{PlanJudge, RunSpec};
 use crate::sizing::cases::Requirements;
 use crate::sizing::cases::evaluation::RunLimit;
-use crate::sizing::report::capacity::RunClock;
+use crate::sizing::report::clock::RunClock;
 use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::plan::Condition;
 
 impl Analysis {
     /// Judges the targets that the file states, in that order, with the runs and windows of a plan.
@@ -25,10 +25,12 @@ impl Analysis {
         let requirements = Requirements::default();
         let claims = requirements.targets(loaded)?.claims;
         let candidates = Candidates { loaded, axes: &[], requirements, resource: None };
-        let baseline = &candidates.situations(&[])?[0];
         let limit = RunLimit::new(None, scenario);
         let source = &mut |purpose: &str, runs: &[RunSpec<'_>]| self.store.results(purpose, runs);
-        let results = baseline.reported_targets(limit, source, "targets")?;
+        let results = PlanJudge::new(candidates, limit, source)
+            .assess(&[], &[Condition::AsWritten], "targets")?
+            .remove(0)
+            .targets;
         let mut judged = Vec::new();
         for (result, claim) in results.iter().zip(&claims).take(scenario.targets().len()) {
             let mut seen = describe_result(result, scenario);
@@ -48,7 +50,7 @@ impl Analysis {
 
 /// Returns a phrase such as "98.4 % answered, from 10:00 to 11:00".
 fn describe_result(result: &TargetResult, scenario: &Scenario) -> String {
-    let mut text = result.short_result().unwrap_or_else(|| "no value".to_owned());
+    let mut text = result.rounded_result().unwrap_or_else(|| "no value".to_owned());
     let clock =
         RunClock { start: scenario.start.since_monday(), end: scenario.measured_window().until };
     text.extend(result.window.map(|window| format!(", {}", clock.format_window(window))));
@@ -56,25 +58,6 @@ fn describe_result(result: &TargetResult, scenario: &Scenario) -> String {
         text += ", which the runs cannot tell from the limit";
     }
     text
-}
-
-/// Says how `faxsim test` can guard the `targets` of a plan.
-pub(super) fn describe(
-    request: &PlanRequest,
-    scenario: &Scenario,
-    targets: &[MetricClaim],
-) -> String {
-    let test = format::command("test");
-    let scope =
-        if request.also.is_empty() { "" } else { " It leaves out the situations of `--also`." };
-    if request.targets.is_empty() && !scenario.targets().is_empty() {
-        return format!("`{test}` guards these targets.{scope}");
-    }
-    let texts: Vec<_> = targets.iter().map(|claim| format!("\"{claim}\"")).collect();
-    format!(
-        "To guard a size with `{test}`, put `targets = [{}]` at the top of the file.{scope}",
-        texts.join(", ")
-    )
 }
 
 /// Names the random faults that the runs of a plan do not cover, and says if a target needs them.

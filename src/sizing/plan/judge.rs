@@ -1,131 +1,141 @@
 //! Judges the changed sites that the design search tries for a plan.
 
-use super::PlanSearch;
+use super::budget::BudgetedRuns;
 use crate::analysis::error::AnalysisError;
-use crate::base::ordering::StableSort as _;
+use crate::analysis::experiment::outage::Outage;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::LoadedScenario;
-use crate::sizing::capacity::candidates::Candidates;
-use crate::sizing::capacity::{ScreeningStandard, Situation};
+use crate::scenario::FaultSchedule;
+use crate::sizing::capacity::PlanJudge;
 use crate::sizing::design::{DesignJudge, VoiceGuard};
 use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::plan::{Condition, Plan};
 
-/// The answer that a design search looks for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Goal {
-    FreeSettings,
-    Sizes,
-    /// Sizes that nobody will buy, because a setting needs less. They may be well above the minimum.
-    UnwantedSizes,
-}
+/// The pairs of runs that show whether a design does more harm than the site as it is.
+const HARM_RUNS: u32 = 4;
+/// It must leave this many more faxes undelivered in each of them, and this fraction more.
+const MIN_FURTHER_FAXES: f64 = 2.0;
+const MIN_FURTHER_FRACTION: f64 = 0.1;
 
-pub(super) struct SituationJudge<'a> {
-    search: PlanSearch<'a>,
-    goal: Goal,
-    standard: ScreeningStandard,
+pub(super) struct RowJudge<'j, 'c, 'r> {
+    judge: &'j mut PlanJudge<'c, 'r, AnalysisError>,
+    runs: BudgetedRuns<'c>,
+    conditions: Vec<Condition>,
     /// The progress message.
-    purpose: &'a str,
+    purpose: &'static str,
     /// Set if the targets of the command leave out the voice calls.
     voice: Option<VoiceGuard>,
-    /// The index of the situation that rejected the last design. It is likely to reject the next too.
-    hardest: usize,
-    /// The indices of the situations in which full runs have contradicted the screening.
-    contradicted: Vec<usize>,
+    /// The rows in which full runs have contradicted the screening.
+    contradicted: Vec<Condition>,
 }
 
-impl<'a> SituationJudge<'a> {
-    pub(super) fn new(search: PlanSearch<'a>, goal: Goal, purpose: &'a str) -> Self {
-        let usual = ScreeningStandard::new(search.request.replications);
-        let standard = if goal == Goal::UnwantedSizes { usual.rough() } else { usual };
-        let has_own_targets = !search.request.targets.is_empty();
-        let voice = if has_own_targets { VoiceGuard::of(search.site) } else { None };
-        Self { search, goal, standard, purpose, voice, hardest: 0, contradicted: Vec::new() }
-    }
-
-    /// Returns the situations of `design` that have any checks, each with its index, the hardest first.
-    fn situations(
-        &self,
-        design: &LoadedScenario,
-    ) -> Result<Vec<(usize, Situation)>, AnalysisError> {
-        let candidates = Candidates { loaded: design, axes: &[], ..self.search.candidates(None) };
-        let mut situations: Vec<_> = candidates.situations(&[])?.into_iter().enumerate().collect();
-        situations.retain(|(_, situation)| situation.check_count() > 0);
-        situations.stable_sort_by_key(|(index, _)| *index != self.hardest);
-        Ok(situations)
-    }
-
-    /// Reacts to the `verdict` of full runs on a design that has passed the screening of the situation at `index`.
-    /// Sizes that were merely too near a limit get a wider margin, for which the short runs so far mostly suffice.
-    /// Anything else suggests that short runs cannot judge that situation. Returns whether the screening is now
-    /// stricter.
-    fn tighten_screening(&mut self, index: usize, verdict: TargetVerdict) -> bool {
-        if verdict == TargetVerdict::Undecided && self.goal != Goal::FreeSettings {
-            let Some(stricter) = self.standard.stricter() else { return false };
-            self.standard = stricter;
-        } else if self.contradicted.contains(&index) {
-            return false;
+impl<'j, 'c, 'r> RowJudge<'j, 'c, 'r> {
+    /// Creates the judge of the rows that `plan` requires.
+    pub(super) fn new(
+        judge: &'j mut PlanJudge<'c, 'r, AnalysisError>,
+        runs: BudgetedRuns<'c>,
+        plan: &Plan,
+        purpose: &'static str,
+    ) -> Self {
+        let candidates = judge.candidates;
+        let voice = if candidates.requirements.targets.is_empty() {
+            None
         } else {
-            self.contradicted.push(index);
+            VoiceGuard::of(candidates.loaded)
+        };
+        let conditions = plan.required_rows().map(|row| row.condition).collect();
+        Self { judge, runs, conditions, purpose, voice, contradicted: Vec::new() }
+    }
+
+    /// Returns each outage of the rows that has a fixed time, at all times at which `failover` would try it. The
+    /// first has no parts, and stands for an ordinary day.
+    fn outages_at_other_times(&self) -> Result<Vec<Outage>, AnalysisError> {
+        let candidates = self.judge.candidates;
+        let site = candidates.loaded;
+        let mut failures = Vec::new();
+        for &condition in &self.conditions {
+            let [situation] = &candidates.situations(&[], condition)?[..] else { continue };
+            for case in situation.cases.iter().filter(|_| situation.kind.overrides().is_none()) {
+                let faults: Vec<_> = case.scenario.active_faults().collect();
+                for joint in faults.chunk_by(|first, next| first.name == next.name) {
+                    let FaultSchedule::At { repair_after, .. } = joint[0].when else { continue };
+                    let failure =
+                        (joint.iter().map(|fault| fault.part).collect::<Vec<_>>(), repair_after);
+                    if !failures.contains(&failure) {
+                        failures.push(failure);
+                    }
+                }
+            }
         }
-        true
-    }
-
-    /// Returns the targets that full runs do not show to be met in `situation`.
-    fn unconfirmed(&self, situation: &Situation) -> Result<Vec<TargetResult>, AnalysisError> {
-        situation.unmet_targets(self.search.limit, &mut self.search.runs(), self.purpose)
+        let mut outages = vec![Outage::of_nothing(site.scenario.measured_window())];
+        for (parts, duration) in failures {
+            for at in candidates.requirements.outage_starts(site, duration) {
+                outages.push(Outage::new(&site.scenario, parts.clone(), at, duration));
+            }
+        }
+        Ok(outages)
     }
 }
 
-fn worst(results: Vec<TargetResult>) -> Option<TargetResult> {
-    results.into_iter().reduce(|worst, next| if next.rank() < worst.rank() { next } else { worst })
-}
-
-impl DesignJudge for SituationJudge<'_> {
+impl DesignJudge for RowJudge<'_, '_, '_> {
     type Error = AnalysisError;
 
-    fn screen(&mut self, design: &LoadedScenario) -> Result<Option<TargetResult>, AnalysisError> {
-        let store = &mut self.search.runs();
-        for (index, situation) in self.situations(design)? {
-            let mut unmet = situation.screen(self.standard, store, self.purpose)?;
-            if unmet.is_empty() && self.contradicted.contains(&index) {
-                unmet = self.unconfirmed(&situation)?;
-            }
-            if !unmet.is_empty() {
-                self.hardest = index;
-                return Ok(worst(unmet));
-            }
+    fn screen(&mut self, design: &[String]) -> Result<Option<TargetResult>, AnalysisError> {
+        // The scenario as written has all hours of an ordinary day, so only full runs judge that as well.
+        let conditions = self.conditions.trim_prefix(&[Condition::WithoutFaults]);
+        let mut unmet = self.judge.screen(design, conditions, self.purpose)?;
+        if unmet.is_empty() {
+            unmet = self.judge.confirm(design, &self.contradicted, self.purpose)?.targets;
+            unmet.retain(|result| result.applies && result.verdict != TargetVerdict::Yes);
         }
         match &self.voice {
-            Some(guard) => guard.harm(&design.scenario, store),
-            None => Ok(None),
+            Some(guard) if unmet.is_empty() => {
+                guard.harm(&self.judge.candidates.load(design)?.scenario, &mut self.runs)
+            }
+            _ => Ok(TargetResult::worst(&unmet).cloned()),
         }
     }
 
-    fn confirm(&mut self, design: &LoadedScenario) -> Result<Option<TargetVerdict>, AnalysisError> {
-        let mut verdict = TargetVerdict::Yes;
-        for (index, situation) in self.situations(design)? {
-            let replications = self.search.request.replications;
-            if situation.is_harmless_further_time(
-                replications,
-                &mut self.search.runs(),
-                self.purpose,
-            )? {
-                continue;
+    fn confirm(&mut self, design: &[String]) -> Result<bool, AnalysisError> {
+        for &condition in self.conditions.iter().rev() {
+            let verdict = self.judge.confirm(design, &[condition], self.purpose)?.verdict;
+            if verdict == TargetVerdict::No && !self.contradicted.contains(&condition) {
+                self.contradicted.push(condition);
             }
-            let Some(result) = worst(self.unconfirmed(&situation)?) else { continue };
-            // With a given number of runs, an inconclusive target need not be close to its limit.
-            if result.verdict == TargetVerdict::Undecided && self.search.limit.is_fixed {
-                verdict = TargetVerdict::Undecided;
-            } else {
-                let is_tightened = self.tighten_screening(index, result.verdict);
-                return Ok((!is_tightened).then_some(result.verdict));
+            if verdict != TargetVerdict::Yes {
+                return Ok(false);
             }
         }
-        Ok(Some(verdict))
+        Ok(true)
+    }
+
+    fn is_harmful(&mut self, design: &[String]) -> Result<bool, AnalysisError> {
+        let candidates = self.judge.candidates;
+        let present = &candidates.situations(&[], Condition::WithoutFaults)?[0];
+        let changed = &candidates.situations(design, Condition::WithoutFaults)?[0];
+        let mut suspects = self.outages_at_other_times()?;
+        for runs in 1..=HARM_RUNS {
+            let after =
+                changed.undelivered_faxes(&suspects, runs, self.judge.source, self.purpose)?;
+            let mut harmful = Vec::new();
+            for (outage, after) in suspects.into_iter().zip(after) {
+                let after = after[runs as usize - 1];
+                if after >= MIN_FURTHER_FAXES {
+                    let own = std::slice::from_ref(&outage);
+                    let before =
+                        present.undelivered_faxes(own, runs, self.judge.source, self.purpose)?;
+                    let before = before[0][runs as usize - 1];
+                    if after - before >= MIN_FURTHER_FAXES.max(MIN_FURTHER_FRACTION * before) {
+                        harmful.push(outage);
+                    }
+                }
+            }
+            suspects = harmful;
+        }
+        Ok(!suspects.is_empty())
     }
 
     fn is_budget_spent(&self) -> bool {
         // An optional search ends instead.
-        self.search.budget.is_spent() && !self.search.is_optional
+        self.runs.budget.is_spent() && !self.runs.is_optional
     }
 }

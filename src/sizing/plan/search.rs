@@ -1,373 +1,300 @@
-//! `faxsim plan --choose`: finds the smallest value in a range that meets the targets, and lists the
-//! values that were tried.
+//! Finds the answer of a plan: judges the site as it is, tries the free changes, searches for sizes, and assesses
+//! the design that results.
 
-use std::fmt::Write as _;
-use std::ops::Add;
-
-use super::{Answer, Plan, PlanSearch, with_free_settings};
-use crate::analysis::error::{AnalysisError, invalid};
-use crate::base::words::capitalise;
-use crate::record::sizing::{AnalyticEstimates, Sizing, SizingTrial, TargetVerdict};
-use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
-use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
-use crate::sizing::capacity::candidates::{Assessments, CandidateError, Candidates};
-use crate::sizing::capacity::designs::{DesignRequest, FoundDesigns, ValueBounds};
-use crate::sizing::capacity::formula::comparison;
-use crate::sizing::capacity::resource::SizedResource;
-use crate::sizing::capacity::{Situation, outage_notes, plan_capacity};
-use crate::sizing::cases::CaseError;
+use super::PlanRequest;
+use super::budget::BudgetedRuns;
+use super::judge::RowJudge;
+use super::question::{self, Question};
+use crate::analysis::error::AnalysisError;
+use crate::base::units::Time;
+use crate::record::sizing::TargetVerdict;
+use crate::sizing::capacity::candidates::Candidates;
+use crate::sizing::capacity::{PlanJudge, add_caveats};
 use crate::sizing::cases::evaluation::RunLimit;
-use crate::sizing::design::change_for;
-use crate::sizing::report::capacity::summary::ResultColumn;
-use crate::sizing::report::capacity::{RunClock, details, verdict};
-use crate::sizing::results::capacity::{BusyDaySizing, SituationKind, TargetResult};
+use crate::sizing::design::{PlanDesigner, find_bottlenecks, resizing_changes};
+use crate::sizing::report::failover::set_options;
+use crate::sizing::report::plan::describe_present;
+use crate::sizing::results::design::Design;
+use crate::sizing::results::plan::{Choice, Condition, Plan, ShownDesign, Sizes};
+use crate::sizing::results::proposal::{Change, ChangeKind};
 
-/// A smaller fraction of busy signals would be shown as 0.0 %.
-const MIN_BUSY_FRACTION: f64 = 0.0005;
+/// The judge of a plan, whose runs come from its budget.
+pub(super) type Judge<'c, 'r> = PlanJudge<'c, 'r, AnalysisError>;
 
-/// The maximum number of runs for an assessment that only feeds the explanatory notes.
-const EXPLANATION_RUNS: u32 = 10;
-
-/// The runs that count the busy signals of callers who retry.
-const BUSY_SIGNAL_RUNS: u32 = 40;
-
-/// The result of a search along one key.
-#[derive(Clone, Debug)]
-pub(crate) struct KeySearch {
-    pub(crate) sizing: Sizing,
-    pub(crate) largest_verdict: TargetVerdict,
-    pub(super) busy_day: Option<BusyDaySizing>,
-    /// The results of the scenario as written, which only the JSON has.
-    pub(super) as_written: Assessments,
-    pub(super) warnings: Vec<String>,
-    pub(super) notes: String,
-    /// The notes that are particular to the site, as paragraphs.
-    pub(super) findings: Vec<String>,
-    /// The results of the values that decide the answer, in their order.
-    pub(super) columns: Vec<ResultColumn>,
-    /// The same result with the further figures of a report.
-    pub(crate) page: Option<Answer>,
+/// A request with the site and the limits for which it is answered.
+#[derive(Clone, Copy)]
+pub(super) struct PlanSearch<'a> {
+    pub(super) request: &'a PlanRequest,
+    pub(super) question: &'a Question,
+    pub(super) work_peaks: &'a [Time],
+    pub(super) limit: RunLimit,
+    pub(super) runs: BudgetedRuns<'a>,
 }
 
-impl PlanSearch<'_> {
-    /// Searches the only axis for the smallest value that meets the targets.
-    pub(super) fn along_key(&self) -> Result<Plan, AnalysisError> {
-        let (loaded, axis) = (self.site, &self.axes[0]);
-        let source = &mut self.runs();
-        let resource = SizedResource::from_axis(loaded, axis);
-        let candidates = self.candidates(resource.as_ref());
-        for index in 0..axis.values.len() {
-            candidates.load(&[index]).map_err(locate_error)?;
-        }
-        let advice = self.first_steps(&candidates.present_situations())?;
-        let request = DesignRequest { candidates, prices: None, limit: self.limit };
-        let found = request.search(source).map_err(|error| with_free_settings(error, &advice))?;
-        let bounds = found.bounds();
-        let situations = self.requirements.situations(loaded)?;
-        let claims = &situations[0].1.claims;
-        let mut sizing = summarise(&found, axis, claims);
-        if sizing.tried.iter().all(|trial| trial.mean.is_none() && trial.met != TargetVerdict::No) {
-            return Err(AnalysisError::vacuous(format_args!(
-                "no run produced a value for {}",
-                claims[0].measure
-            )));
-        }
-        if let Some(resource) = &resource {
-            sizing.others = self.estimates(candidates, resource, claims)?;
-        }
-        let index = bounds.enough.unwrap_or(axis.values.len() - 1);
-        let mut warnings = Scenario::warnings_of(&[&candidates.load(&[index])?.scenario]);
-        warnings
-            .extend(request.ceiling_warning(&found).into_iter().chain(candidates.order_warning()));
-        warnings.extend(outage_notes(&candidates.situations(&[index])?));
-        let busy_day = request.search_busy_day(&found, source)?;
-        let mut findings = Vec::new();
-        let busy_calls = self.describe_busy_calls(candidates, claims, index)?;
-        let notes = self.explain(candidates, &bounds, &mut warnings, &mut findings)? + &busy_calls;
-        findings.extend(busy_calls.lines().map(str::to_owned));
-        let columns = self.deciding_columns(candidates, &found)?;
-        let mut page = self
-            .request
-            .wants_page
-            .then(|| self.page(&request, &found, busy_day.as_ref()))
-            .transpose()?;
-        if let Some(page) = &mut page {
-            page.warnings_mut().clone_from(&warnings);
-        }
-        let as_written = if self.request.skips_json {
-            Vec::new()
-        } else {
-            candidates.assess(&[], self.limit, source)?
-        };
-        let largest_verdict = found.tried[0].1.verdict;
-        let search = KeySearch {
-            sizing,
-            largest_verdict,
-            busy_day,
-            as_written,
-            warnings,
-            notes,
-            findings,
-            columns,
-            page,
-        };
-        Ok(Plan::new(Answer::KeySearch(Box::new(search)), advice))
+impl<'a> PlanSearch<'a> {
+    pub(super) fn candidates(&self) -> Candidates<'a> {
+        let Question { site, axes, resource, .. } = self.question;
+        let requirements = self.request.requirements(self.work_peaks);
+        Candidates { loaded: site, axes, requirements, resource: resource.as_ref() }
     }
 
-    /// Returns what formulas and rules of thumb give.
-    fn estimates(
-        &self,
-        candidates: Candidates<'_>,
-        resource: &SizedResource,
-        claims: &[MetricClaim],
-    ) -> Result<Option<AnalyticEstimates>, AnalysisError> {
-        let largest = &candidates.situations(&candidates.largest())?[0];
-        let (mut offered, mut taken_over) = (0.0, 0.0);
-        for [faxes, takeovers] in
-            largest.sample(["offered", "takeovers"], EXPLANATION_RUNS, &mut self.runs())?
+    /// Returns the plan without its details.
+    pub(super) fn answer(&self, judge: &mut Judge<'a, '_>) -> Result<Plan, AnalysisError> {
+        let Question { prices, listing, .. } = *self.question;
+        let mut plan = Plan { prices, listing, ..self.candidates().empty_plan() };
+        question::validate(self.candidates(), &plan)?;
+        self.judge_present(judge, &mut plan)?;
+        if plan.present_verdict() == Some(TargetVerdict::No) {
+            plan.with_free_changes = self.free_changes(judge, &plan, plan.chosen.is_empty())?;
+        }
+        // The values of `--choose` are the user's question, so no other design takes their place.
+        let mut design = plan.with_free_changes.clone().filter(|_| plan.chosen.is_empty());
+        if let Some(design) = &design {
+            self.runs.report(format!("the targets are met with `{}`", set_options(&design.set)));
+        }
+        if !design.as_ref().is_some_and(Design::has_setting) {
+            plan.sizes = self.sizes(judge, &mut plan)?;
+            design = self.cheaper_design(design, &mut plan)?;
+        } else if plan.rows[0].condition == Condition::WithoutFaults
+            && !self.question.axes.is_empty()
         {
-            offered += faxes.unwrap_or(0.0);
-            taken_over += takeovers.unwrap_or(0.0);
+            judge.size_row(&mut plan.rows[0], &mut plan.caveats)?;
         }
-        let mut failure = None;
-        let mut measure_load = |scenario: &Scenario| match self.source.offered_load(scenario) {
-            Ok(loads) => Some(loads),
-            Err(error) => {
-                failure = Some(error);
-                None
-            }
-        };
-        let (scenario, sized) = (&self.site.scenario, (resource, self.axes[0].path.as_str()));
-        let estimates = comparison::estimates(
-            scenario,
-            sized,
-            claims,
-            taken_over / f64::max(offered, 1.0),
-            &mut measure_load,
-        );
-        failure.map_or(Ok(estimates), Err)
+        if !plan.chosen.is_empty()
+            && plan.sizes.enough.is_empty()
+            && plan.with_free_changes.is_none()
+            && plan.present_verdict() == Some(TargetVerdict::No)
+        {
+            plan.with_free_changes = self.free_changes(judge, &plan, true)?;
+        }
+        let set = design.as_ref().map_or_default(|design| design.set.clone());
+        if let Some(design) = design {
+            self.assess(judge, design, &mut plan)?;
+        }
+        check_values(&plan)?;
+        add_caveats(&mut plan, self.candidates(), &set)?;
+        Ok(plan)
     }
 
-    /// Adds the curves, the headroom and the needs of single situations to what was `found`.
-    fn page(
+    fn judge_present(
         &self,
-        search: &DesignRequest<'_>,
-        found: &FoundDesigns,
-        busy_day: Option<&BusyDaySizing>,
-    ) -> Result<Answer, AnalysisError> {
-        let source = &mut self.runs();
-        let Some(resource) = search.candidates.resource else {
-            return Ok(Answer::Designs(Box::new(search.plan_of(found, source)?)));
-        };
-        let mut request = self.capacity_request(resource)?;
-        let values = &self.axes[0].values;
-        let ValueBounds { enough, too_small, .. } = found.bounds();
-        let number = |value: Option<&String>| {
-            unquote(value.unwrap_or(&values[values.len() - 1])).parse().unwrap_or(1)
-        };
-        for situation in &mut request.situations {
-            let bounds = if let (SituationKind::BusyDay(_), Some(day)) = (&situation.kind, busy_day)
-            {
-                [day.undecided.first().or(day.min_sufficient.as_ref()), day.min_sufficient.as_ref()]
-            } else {
-                let first_possible = too_small.map_or(0, |index| index + 1);
-                [values.get(first_possible), enough.map(|index| &values[index])]
-            };
-            situation.known_answer = Some(bounds.map(number));
-        }
-        Ok(Answer::Capacity(Box::new(plan_capacity(&request, source)?)))
-    }
-
-    /// Returns the results of the last value that misses, the last inconclusive one and the answer. If there is
-    /// none of them, returns those of the largest.
-    fn deciding_columns(
-        &self,
-        candidates: Candidates<'_>,
-        found: &FoundDesigns,
-    ) -> Result<Vec<ResultColumn>, AnalysisError> {
-        let ValueBounds { enough, undecided, too_small } = found.bounds();
-        let axis = &self.axes[0];
-        let tried = &found.tried;
-        let indices = [too_small, undecided.last().copied(), enough.or(Some(tried[0].0[0]))];
-        let mut columns: Vec<ResultColumn> = Vec::new();
-        for index in indices.into_iter().flatten() {
-            let heading = format!("{} = {}", axis.path, unquote(&axis.values[index]));
-            if let Some((_, evaluation)) = tried.iter().find(|(own, _)| *own == [index])
-                && columns.iter().all(|column| column.heading != heading)
-            {
-                let mut results = evaluation.targets.clone();
-                if evaluation.verdict == TargetVerdict::No {
-                    self.add_worst_misses(&mut results, &candidates.situations(&[index])?)?;
-                }
-                columns.push(ResultColumn { heading, results });
-            }
-        }
-        Ok(columns)
-    }
-
-    /// Replaces each of `results` with any worse miss that a few runs of the `situations` show. A search leaves a
-    /// value at its first proven miss, which need not be in the worst hour.
-    fn add_worst_misses(
-        &self,
-        results: &mut [TargetResult],
-        situations: &[Situation],
+        judge: &mut Judge<'a, '_>,
+        plan: &mut Plan,
     ) -> Result<(), AnalysisError> {
-        let limit = RunLimit::fixed(self.limit.most.min(EXPLANATION_RUNS));
-        for situation in situations.iter().filter(|situation| situation.check_count() > 0) {
-            for other in situation.reported_targets(limit, &mut self.runs(), "causes")? {
-                if let Some(result) = results.iter_mut().find(|own| own.target == other.target)
-                    && other.verdict == TargetVerdict::No
-                    && other.rank() < result.rank()
-                {
-                    *result = other;
-                }
-            }
+        // A situation may name a part that only the chosen designs have.
+        let mut conditions: Vec<_> = plan.rows.iter().map(|row| row.condition).collect();
+        conditions.retain(|&condition| self.candidates().situations(&[], condition).is_ok());
+        let assessments = judge.assess(&[], &conditions, "is the site enough as it is?")?;
+        let rows = plan.rows.iter_mut().filter(|row| conditions.contains(&row.condition));
+        for (row, assessment) in rows.zip(assessments) {
+            row.now = Some(assessment);
+        }
+        if let Some(verdict) = describe_present(plan).filter(|_| !self.runs.is_optional) {
+            self.runs.store.monitor.announce(&format!("{verdict} Searching for sizes..."));
         }
         Ok(())
     }
 
-    /// Adds the failures that the targets do not measure to `warnings`, and returns notes on:
-    ///
-    /// - the bottleneck, if no value suffices;
-    /// - the faxes that fail at the largest insufficient value.
-    ///
-    /// `findings` gets the same without the method.
-    fn explain(
+    /// Returns settings and wiring with which the targets are met, alone or, if that is allowed, with a purchase.
+    fn free_changes(
         &self,
-        candidates: Candidates<'_>,
-        bounds: &ValueBounds,
-        warnings: &mut Vec<String>,
-        findings: &mut Vec<String>,
-    ) -> Result<String, AnalysisError> {
-        let (loaded, axis) = (candidates.loaded, &candidates.axes[0]);
-        let clock = RunClock {
-            start: loaded.scenario.start.since_monday(),
-            end: loaded.scenario.measured_window().until,
+        judge: &mut Judge<'a, '_>,
+        plan: &Plan,
+        allows_purchase: bool,
+    ) -> Result<Option<Design>, AnalysisError> {
+        let mut site = self.question.site.clone();
+        for key in &plan.chosen {
+            if !matches!(key.rsplit('.').next(), Some("lines" | "channels" | "count")) {
+                site.scenario.design.keep.get_or_insert_default().push(key.clone());
+            }
+        }
+        let mut assessments = plan.rows.iter().filter_map(|row| row.now.as_ref());
+        let has_outages =
+            site.scenario.has_incidents() || assessments.any(|now| now.kind.outage().is_some());
+        let mut judge = RowJudge::new(judge, self.runs, plan, "trying free changes");
+        let mut designer = PlanDesigner::new(site, &mut judge);
+        if !has_outages {
+            designer.assume_no_outage();
+        }
+        match designer.free_changes()? {
+            None if allows_purchase => designer.free_changes_with_purchase(),
+            design => Ok(design),
+        }
+    }
+
+    /// Returns the sizes that meet the targets without any other change. Each part gets its own if one number cannot
+    /// describe the parts, cannot be bought, or is not enough.
+    pub(super) fn sizes(
+        &self,
+        judge: &mut Judge<'a, '_>,
+        plan: &mut Plan,
+    ) -> Result<Sizes, AnalysisError> {
+        let sizes = judge.search(plan)?;
+        let site = &self.question.site;
+        let are_listed = plan.site.parts.iter().any(|part| site.listed_sizes(&part.name).is_some());
+        let trunks_differ =
+            plan.resource.iter().flat_map(|resource| &resource.trunks).any(|trunk| trunk.floor > 0);
+        let is_answered = !sizes.enough.is_empty() && !are_listed && !trunks_differ;
+        let Some(present) =
+            plan.present_verdict().filter(|_| plan.chosen.is_empty() && !is_answered)
+        else {
+            return Ok(sizes);
         };
-        let limit = RunLimit::new(None, &loaded.scenario).rough(EXPLANATION_RUNS);
-        let limit = if self.request.replications.is_some() {
-            RunLimit::fixed(EXPLANATION_RUNS)
+        let mut row_judge = RowJudge::new(judge, self.runs, plan, "sizing each part");
+        let mut designer = PlanDesigner::new(site.clone(), &mut row_judge);
+        let set = if present == TargetVerdict::Yes {
+            designer.smaller_sizes()?
         } else {
-            limit
+            designer.larger_sizes()?
         };
-        let assess = |index: usize| candidates.assess(&[index], limit, &mut self.runs());
-        let reported_index = bounds.enough.unwrap_or(axis.values.len() - 1);
-        let mut assessments = assess(reported_index)?;
-        let mut notes = details::describe_windows(clock, &assessments[0].1) + "\n";
-        let mut last_heading_index = None;
-        let mut add_notes = |index: usize, sentences: &[String]| {
-            for sentence in sentences {
-                if last_heading_index.replace(index) != Some(index) {
-                    let _ =
-                        writeln!(notes, "With {} = {}:", axis.path, unquote(&axis.values[index]));
-                }
-                let _ = writeln!(notes, "  {sentence}");
-            }
+        let conditions: Vec<_> = plan.required_rows().map(|row| row.condition).collect();
+        let verdict = if set.is_empty() {
+            present
+        } else {
+            judge.confirm(&set, &conditions, "sizing each part")?.verdict
         };
-        let mut add_findings = |index: usize, sentences: &[String]| {
-            if !sentences.is_empty() {
-                let value = unquote(&axis.values[index]);
-                findings.push(format!("With {} = {value}: {}", axis.path, sentences.join(" ")));
-            }
-        };
-        for (kind, assessment, _) in &assessments {
-            warnings.extend(verdict::design_warnings(clock, kind, assessment));
-            let harm =
-                verdict::describe_uncounted(assessment).map(|harm| format!("On average, {harm}."));
-            add_notes(reported_index, harm.as_slice());
-            add_findings(reported_index, harm.as_slice());
+        if sizes.largest.as_ref().is_some_and(|largest| verdict.rank() <= largest.verdict.rank()) {
+            return Ok(sizes);
         }
-        let bottleneck = assessments
-            .iter()
-            .find_map(|(.., bottleneck)| bottleneck.as_ref())
-            .filter(|_| bounds.enough.is_none());
-        if let Some(cause) = bottleneck {
-            let text = verdict::describe_bottleneck(cause, change_for(self.site, cause).as_slice());
-            let sentences = [capitalise(&text) + "."];
-            add_notes(reported_index, &sentences);
-            add_findings(reported_index, &sentences);
-        }
-        if let Some(insufficient_index) =
-            bounds.too_small.or(bounds.enough.is_none().then_some(reported_index))
-        {
-            if insufficient_index != reported_index {
-                assessments = assess(insufficient_index)?;
-            }
-            // The first assessment is that of the baseline.
-            let sentences = details::unsent_fax_notes(&assessments[0].1);
-            add_notes(insufficient_index, &sentences);
-            add_findings(insufficient_index, &sentences);
-        }
-        Ok(notes)
+        let choice = judge.choice_by_part(set, verdict)?;
+        let with_verdict = |wanted| Vec::from_iter((verdict == wanted).then(|| choice.clone()));
+        Ok(Sizes {
+            enough: with_verdict(TargetVerdict::Yes),
+            undecided: with_verdict(TargetVerdict::Undecided),
+            largest: (verdict != TargetVerdict::Yes).then(|| choice.clone()),
+            tried: vec![choice],
+            needed: None,
+            candidates: 1,
+            is_by_part: true,
+        })
     }
 
-    /// Describes the busy signals at the value at `index`. They supplement targets on blocked faxes, which count
-    /// only the callers who give up after their retries.
-    fn describe_busy_calls(
+    /// Returns the design with other `wiring` if that buys less than the sizes of `plan` do, and otherwise those.
+    /// A site that is enough as it is needs no design, unless the user has asked for one.
+    fn cheaper_design(
         &self,
-        candidates: Candidates<'_>,
-        claims: &[MetricClaim],
-        index: usize,
-    ) -> Result<String, AnalysisError> {
-        let axis = &self.axes[0];
-        let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
-        let runs = self.limit.usual.min(BUSY_SIGNAL_RUNS);
-        let mut notes = String::new();
-        for claim in claims {
-            let names = CallMetricNames::for_blocked_metric(&claim.measure, &self.site.scenario);
-            let Some(CallMetricNames { busy_fraction, attempts, .. }) = names else { continue };
-            let baseline = &candidates.situations(&[index])?[0];
-            let sample = baseline.sample([&busy_fraction, &attempts], runs, &mut self.runs())?;
-            let total = sample.into_iter().filter_map(BusyCallCounts::new).reduce(Add::add);
-            if let Some(total) = total.filter(|total| total.busy_fraction() >= MIN_BUSY_FRACTION) {
-                let target = MetricClaim { measure: busy_fraction, ..claim.clone() };
-                let _ = writeln!(
-                    notes,
-                    "Callers redial: with {setting}, {}. To limit busy signals, use --target \"{target}\".",
-                    total.describe()
-                );
+        wiring: Option<Design>,
+        plan: &mut Plan,
+    ) -> Result<Option<Design>, AnalysisError> {
+        if let Some(design) = wiring {
+            let total = self.candidates().load(&design.set)?.scenario.equipment().total();
+            if plan.sizes.enough.first().is_none_or(|choice| total < choice.equipment.total()) {
+                return Ok(Some(design));
+            }
+            plan.with_free_changes = None;
+        }
+        let choice = match plan.sizes.enough.first() {
+            _ if !plan.chosen.is_empty() => {
+                plan.sizes.enough.first().or(plan.sizes.largest.as_ref())
+            }
+            _ if plan.present_verdict() == Some(TargetVerdict::Yes) => None,
+            choice => choice,
+        };
+        Ok(choice
+            .map(|choice| Design { changes: changes_of(choice, plan), set: choice.set.clone() }))
+    }
+
+    fn assess(
+        &self,
+        judge: &mut Judge<'a, '_>,
+        design: Design,
+        plan: &mut Plan,
+    ) -> Result<(), AnalysisError> {
+        let conditions: Vec<_> = plan.rows.iter().map(|row| row.condition).collect();
+        let assessments = judge.assess(&design.set, &conditions, "assessing the design")?;
+        for (row, assessment) in plan.rows.iter_mut().zip(assessments) {
+            row.after = Some(assessment);
+        }
+        let scenario = self.candidates().load(&design.set)?.scenario;
+        let size = self
+            .question
+            .resource
+            .as_ref()
+            .map(|sized| [sized.capacity(&scenario), sized.total_in(&scenario)]);
+        plan.design = Some(ShownDesign { design, equipment: scenario.equipment(), size });
+        Ok(())
+    }
+
+    /// Finds the causes in the rows of `plan` for which no size is enough. Returns the targets that even the largest
+    /// sizes miss, each with its row.
+    pub(super) fn explain_misses(
+        &self,
+        judge: &mut Judge<'a, '_>,
+        plan: &mut Plan,
+    ) -> Result<Vec<(Condition, usize)>, AnalysisError> {
+        let candidates = self.candidates();
+        let has_answer = plan.verdict() == TargetVerdict::Yes;
+        let largest = match &plan.sizes.largest {
+            Some(choice) if !has_answer => choice.set.clone(),
+            _ => candidates.options(&candidates.largest()),
+        };
+        let mut unmet = Vec::new();
+        for row in plan.rows.iter_mut().filter(|row| row.is_required()) {
+            if row.needed.as_ref().map_or(has_answer, |needed| needed.enough.is_some()) {
+                continue;
+            }
+            let assessment = judge.assess(&largest, &[row.condition], "causes")?.remove(0);
+            row.bottlenecks = find_bottlenecks(judge, &largest, row.condition, &assessment)?;
+            for (target, result) in assessment.targets.iter().enumerate() {
+                if result.applies
+                    && result.verdict != TargetVerdict::Yes
+                    && assessment.verdict == TargetVerdict::No
+                {
+                    unmet.push((row.condition, target));
+                }
             }
         }
-        Ok(notes)
+        Ok(unmet)
     }
-}
 
-/// Returns the result of a search, without the estimates of formulas.
-fn summarise(found: &FoundDesigns, axis: &Axis, claims: &[MetricClaim]) -> Sizing {
-    let ValueBounds { enough, undecided, too_small } = found.bounds();
-    let value = |index: usize| unquote(&axis.values[index]).to_owned();
-    let mut trials = Vec::new();
-    for (point, evaluation) in &found.tried {
-        for (claim, result) in
-            claims.iter().zip(&evaluation.targets).filter(|(_, result)| result.applies)
-        {
-            let TargetResult { mean, verdict, .. } = result;
-            trials.push(SizingTrial {
-                value: value(point[0]),
-                target: claim.to_string(),
-                unit: claim.unit,
-                mean: *mean,
-                met: *verdict,
-            });
+    /// Returns the least sizes that meet the targets of `plan` apart from the `excused` ones.
+    pub(super) fn sizes_for_other_targets(
+        &self,
+        judge: &mut Judge<'a, '_>,
+        plan: &Plan,
+        excused: Vec<(Condition, usize)>,
+    ) -> Result<Option<Choice>, AnalysisError> {
+        let mut rest = plan.clone();
+        for row in &mut rest.rows {
+            for assessment in row.now.iter_mut().chain(&mut row.after) {
+                for &(_, target) in
+                    excused.iter().filter(|(condition, _)| *condition == row.condition)
+                {
+                    assessment.targets[target].applies = false;
+                }
+                let results = assessment.targets.iter().filter(|result| result.applies);
+                let verdict = TargetVerdict::worst(results.map(|result| result.verdict));
+                assessment.verdict = verdict.unwrap_or(TargetVerdict::Undecided);
+            }
         }
-    }
-    Sizing {
-        target: claims.iter().map(ToString::to_string).collect::<Vec<_>>().join(" and "),
-        // Several targets have no common unit, so use "1", which means dimensionless.
-        unit: if let [claim] = claims { claim.unit } else { "1" },
-        tried: trials,
-        answer: enough.map(value),
-        undecided: undecided.into_iter().map(value).collect(),
-        misses: too_small.map(value),
-        path: axis.path.clone(),
-        others: None,
+        rest.rows.retain(|row| row.is_required());
+        if rest.rows.is_empty() {
+            return Ok(None);
+        }
+        judge.excuse(excused);
+        let sizes = self.sizes(judge, &mut rest);
+        judge.excuse(Vec::new());
+        Ok(sizes?.enough.into_iter().next())
     }
 }
 
-/// The error of a scenario names its place in the file, and the option that caused it.
-fn locate_error(error: CandidateError) -> AnalysisError {
-    match *error.cause {
-        CaseError::Scenario(error) => error.into(),
-        cause => invalid(cause),
+/// Returns the changes that make `choice`: the values of the keys that the user has chosen, or else the new sizes.
+fn changes_of(choice: &Choice, plan: &Plan) -> Vec<Change> {
+    if plan.chosen.is_empty() {
+        return resizing_changes(&plan.site.parts, &choice.changed);
     }
+    let values = choice.values.iter().cloned();
+    values.map(|(path, value)| Change::without_reason(ChangeKind::Chosen { path, value })).collect()
+}
+
+/// Fails if the runs of `plan` say nothing about any target.
+fn check_values(plan: &Plan) -> Result<(), AnalysisError> {
+    let mut results =
+        plan.rows.iter().filter_map(|row| row.latest()).flat_map(|assessment| &assessment.targets);
+    if results.all(|result| result.mean.is_none() && result.verdict != TargetVerdict::No) {
+        return Err(AnalysisError::vacuous(
+            "no run produced a value for the targets, so there is nothing to size",
+        ));
+    }
+    Ok(())
 }

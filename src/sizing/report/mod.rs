@@ -1,14 +1,11 @@
 //! Renders the results of `plan` and `failover`. These modules only format plain data.
 
 pub(crate) mod batch_advice;
-pub(crate) mod capacity;
+pub(crate) mod clock;
 pub(crate) mod failover;
 pub(crate) mod figure;
 pub(crate) mod json;
-mod numbers;
-pub(crate) mod page;
-pub(crate) mod sizing;
-pub(crate) mod summary;
+pub(crate) mod plan;
 pub(crate) mod target_table;
-mod text_table;
+pub(crate) mod targets;
 pub(crate) mod year;

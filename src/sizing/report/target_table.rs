@@ -4,12 +4,12 @@ use std::io::Write;
 
 use csv::Writer;
 
-use super::capacity::describe_change;
-use super::json::situation::verdict_name;
+use super::json::situation::{listed_results, verdict_name};
+use super::plan::names::describe_change;
 use crate::record::findings::Component;
 use crate::record::metrics::unit_name;
 use crate::report::csv::{rounded_cell, text_cell};
-use crate::sizing::results::capacity::{Assessment, SituationKind};
+use crate::sizing::results::plan::{Condition, Plan};
 
 const COLUMNS: [&str; 12] = [
     "situation",
@@ -27,16 +27,17 @@ const COLUMNS: [&str; 12] = [
 ];
 
 /// Writes a row for each target in each situation, with its worst case and window.
-pub(crate) fn write(
-    situations: &[(&SituationKind, &Assessment)],
-    out: &mut dyn Write,
-) -> csv::Result<()> {
+pub(crate) fn write(plan: &Plan, out: &mut dyn Write) -> csv::Result<()> {
     let mut writer = Writer::from_writer(out);
     writer.write_record(COLUMNS)?;
-    for (kind, assessment) in situations {
-        let name = match kind {
-            SituationKind::Baseline => "baseline".to_owned(),
-            _ => describe_change(kind),
+    let (ordinary_day, others): (Vec<_>, Vec<_>) =
+        plan.rows.iter().partition(|row| row.condition == Condition::WithoutFaults);
+    for row in others.into_iter().chain(ordinary_day) {
+        let Some(assessment) = listed_results(plan, row) else { continue };
+        let name = match row.condition {
+            Condition::AsWritten => "baseline".to_owned(),
+            Condition::WithoutFaults => "without faults".to_owned(),
+            Condition::BusyDay | Condition::Also(_) => describe_change(&assessment.kind),
         };
         for result in assessment.targets.iter().filter(|result| result.applies) {
             let parts: Vec<_> = result.failed_part.iter().flatten().map(Component::path).collect();

@@ -1,22 +1,17 @@
-//! The result of capacity planning, as plain data: whether a site has enough lines or channels for
-//! its targets, how many it needs, and how certain that is. Does not depend on how runs are
-//! executed.
+//! The situations in which targets are judged, and the results of one design in one of them.
 //!
 //! "Capacity" means the number of lines or channels throughout this module. A "target" is a bound
 //! that a metric must satisfy. A "situation" is a condition under which the targets must hold, such
 //! as normal operation, higher load or an outage.
 
-use super::designs::SizesByPart;
 use crate::base::statistics::interval::MeanEstimate;
 use crate::base::units::{Span, Time};
-use crate::record::causes::Cause;
 use crate::record::findings::Component;
 use crate::record::lateness::LateLimits;
 use crate::record::metrics;
 use crate::record::outage_means::Censoring;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
-use crate::scenario::equipment::Equipment;
 
 /// How a situation differs from the scenario as written.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,13 +42,6 @@ impl SituationKind {
             Self::Outage(outage) => Some(outage),
             _ => None,
         })
-    }
-
-    /// Returns whether both have an outage, and differ at most in its start.
-    pub(crate) fn is_same_outage(&self, other: &Self) -> bool {
-        let (Some(own), Some(theirs)) = (self.outage(), other.outage()) else { return false };
-        (&own.part, own.duration) == (&theirs.part, theirs.duration)
-            && (self.load_factor(), self.overrides()) == (other.load_factor(), other.overrides())
     }
 
     pub(crate) fn mark_as_further_time(&mut self) {
@@ -105,21 +93,8 @@ pub(crate) enum OutageSubject {
     EachServer,
     /// Each of the trunks in turn.
     EachTrunk,
-    /// A part for which the scenario already defines a fault.
-    Scripted(Component),
     /// Named parts, or several parts at once.
     Selection(PartSelection),
-}
-
-impl OutageSubject {
-    /// Returns whether several cases are tried, of which the worst counts.
-    pub(crate) const fn has_worst_case(&self) -> bool {
-        match self {
-            Self::EachServer | Self::EachTrunk => true,
-            Self::Scripted(_) => false,
-            Self::Selection(selection) => selection.servers + selection.trunks > 0,
-        }
-    }
 }
 
 /// Parts that fail together.
@@ -154,122 +129,14 @@ impl SizedTrunk {
     }
 }
 
-/// The result of capacity planning for all situations.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct CapacityPlan {
-    /// The plural noun for the resource being sized: "lines" or "channels".
-    pub(crate) resource: &'static str,
-    /// If capacities are stated per server, the number of servers. 1 if they are stated in total.
-    pub(crate) servers: u32,
-    /// If one of several servers or trunks is being sized, its name.
-    pub(crate) sized_part: Option<String>,
-    /// If there are several trunks, those being sized. A capacity is then that of the smallest.
-    pub(crate) trunks: Vec<SizedTrunk>,
-    /// The capacity in the scenario file.
-    pub(crate) current: u32,
-    /// The result for each situation. The baseline comes first.
-    pub(crate) situations: Vec<SituationResult>,
-    /// The start and end of the busy hour. Has several entries if several hours are equally busy,
-    /// and none if the arrival rate is constant.
-    pub(crate) busy_hours: Vec<(Time, Time)>,
-    /// Whether the arrival rate is constant.
-    pub(crate) has_constant_rate: bool,
-    /// The start of a run, as an offset from Monday 00:00.
-    pub(crate) start: Span,
-    /// The length of the measured part of a run, in days. It may be less than 1.
-    pub(crate) days: f64,
-    /// The end of a run.
-    pub(crate) end: Time,
-    /// The start of the day for which hourly figures are shown.
-    pub(crate) shown_day_start: Time,
-    /// The analytical estimate for the first target that has a formula.
-    pub(crate) formula: Option<FormulaEstimate>,
-    /// The fraction of calls that get a busy signal, as `(metric name, value)`. Set when a target
-    /// limits blocked faxes and callers redial. Such a target hides busy signals, because a fax
-    /// that gets through on a redial does not count as blocked.
-    pub(crate) call_blocking: Option<(String, f64)>,
-    /// The cost analysis, if prices are given.
-    pub(crate) costs: Option<CostAnalysis>,
-    /// If the volume varies from day to day, that of a busy day relative to the mean.
-    pub(crate) busy_day_factor: Option<f64>,
-    /// Reasons to doubt the scenario, as sentences.
-    pub(crate) caveats: Vec<String>,
-    pub(crate) changes: Vec<BottleneckChange>,
-    /// The servers, lines and channels in the scenario file.
-    pub(crate) equipment: Equipment,
-    /// Whether `current` is the sum of servers that differ, so that no situation has a needed capacity.
-    pub(crate) has_unequal_servers: bool,
-    /// Set if parts differ, or come in listed sizes.
-    pub(crate) by_part: Option<SizesByPart>,
-}
-
-impl CapacityPlan {
-    /// Returns the least capacity that is known to be enough in all situations that the user has asked for.
-    pub(crate) fn needed(&self) -> Option<u32> {
-        let mut most = None;
-        for situation in &self.situations {
-            if !situation.at_current_capacity.is_vacuous()
-                && !matches!(situation.kind, SituationKind::BusyDay(_))
-            {
-                most = most.max(Some(situation.needed.min_sufficient?));
-            }
-        }
-        most
-    }
-
-    /// Returns the sizes of the single parts, if they are known to be enough.
-    pub(crate) fn sufficient_parts(&self) -> Option<&SizesByPart> {
-        self.by_part.as_ref().filter(|sizes| sizes.design.verdict == TargetVerdict::Yes)
-    }
-
-    /// Returns the lines or channels of all servers or trunks being sized, at `capacity`.
-    pub(crate) fn total_at(&self, capacity: u32) -> u32 {
-        match &self.trunks[..] {
-            [] => capacity * self.servers,
-            trunks => trunks.iter().map(|trunk| trunk.channels(capacity)).sum(),
-        }
-    }
-
-    /// Returns all lines and channels of a site that is known to be enough.
-    pub(crate) fn total_needed(&self) -> Option<u32> {
-        if self.by_part.is_some() {
-            return Some(self.sufficient_parts()?.parts.iter().map(|part| part.size).sum());
-        }
-        let unsized_total =
-            self.equipment.lines + self.equipment.channels - self.total_at(self.current);
-        Some(unsized_total + self.total_at(self.needed()?))
-    }
-}
-
-/// The planning result for one situation.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct SituationResult {
-    pub(crate) kind: SituationKind,
-    /// The assessment of the current capacity.
-    pub(crate) at_current_capacity: Assessment,
-    /// The capacity that meets all targets.
-    pub(crate) needed: RequiredCapacity,
-    /// The baseline's blind spots, each with a capacity below the current one that may be enough.
-    pub(crate) blind_spots_if_reduced: Vec<(u32, BlindSpot)>,
-    /// The other starts of the outage that were tried, and need no more.
-    pub(crate) milder_times: Vec<Time>,
-    /// The index of the limiting target: the one that rules out a smaller capacity than `needed`.
-    pub(crate) limiting_target: usize,
-    /// Pairs of a capacity and the value of the limiting target's metric at that capacity.
-    pub(crate) curve: Vec<(u32, f64)>,
-    /// The change that is needed besides capacity, if no capacity is enough.
-    pub(crate) remedy: Option<Remedy>,
-    /// How far the inputs can change before the verdict does.
-    pub(crate) headroom: Vec<Headroom>,
-    /// The expected number of faxes in a run.
-    pub(crate) expected_faxes: f64,
-}
-
 /// The results for one capacity in one situation. If each server or trunk fails in turn, each
 /// failure is simulated as a separate case. All fields except `targets` then describe the worst
 /// case.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Assessment {
+    pub(crate) kind: SituationKind,
+    /// The expected number of faxes in a run.
+    pub(crate) expected_faxes: f64,
     /// The worst verdict of all targets.
     pub(crate) verdict: TargetVerdict,
     /// The result for each target, in the case that is worst for that target.
@@ -279,8 +146,6 @@ pub(crate) struct Assessment {
     /// The busy hours that lie within the outage. The targets are evaluated over each of them, as
     /// well as over the whole outage.
     pub(crate) busy_hours: Vec<Window>,
-    /// The single hours in which targets are evaluated apart from any outage.
-    pub(crate) peak_hours: Vec<Window>,
     /// Set if a target counts late faxes.
     pub(crate) late_limits: Option<LateLimits>,
     pub(crate) blind_spots: Vec<BlindSpot>,
@@ -288,8 +153,9 @@ pub(crate) struct Assessment {
     pub(crate) fault_warning: Option<String>,
     /// Means over the runs.
     pub(crate) counts: Counters,
-    /// The most common kind of wait among outbound faxes, or `None` if hardly any fax waits.
-    pub(crate) main_wait: Option<Counter>,
+    /// The metric and the fraction of calls that get a busy signal, if a target limits only blocked faxes. Such a
+    /// target hides busy signals, because a fax that gets through on a redial does not count as blocked.
+    pub(crate) hidden_busy_calls: Option<(String, f64)>,
     /// For each hour, `[mean, peak]` of the number of lines or channels in use, both averaged over
     /// the runs.
     pub(crate) in_use: Vec<[f64; 2]>,
@@ -298,13 +164,6 @@ pub(crate) struct Assessment {
 }
 
 impl Assessment {
-    /// Returns whether chance cannot change the result of any target.
-    pub(crate) fn is_exact(&self) -> bool {
-        self.runs == 1
-            && self.targets.iter().filter_map(|result| result.mean).all(MeanEstimate::is_exact)
-            && self.verdict != TargetVerdict::Undecided
-    }
-
     /// Returns whether there is nothing to assess, because none of the traffic that the targets
     /// concern is offered.
     pub(crate) fn is_vacuous(&self) -> bool {
@@ -328,99 +187,6 @@ pub(crate) struct BlindSpot {
     /// The outage period in which `fraction` was measured, or `None` for the whole run.
     pub(crate) window: Option<Window>,
     pub(crate) failed_part: Option<FailedParts>,
-}
-
-/// The reason why a target is missed.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Bottleneck {
-    /// A single point of failure: this is the only part that fails, and no other part can stand in
-    /// for it.
-    SinglePoint(Component),
-    /// No other part can stand in for this failed part, but it is not the only part that fails.
-    Outage(Component),
-    /// Other parts can stand in for this failed part, but not for the faxes that it has.
-    HeldUp(Component),
-    /// This failed LAN is that of the shared queue.
-    QueueCutOff(Component),
-    /// A standby or a health check replaces this part, but too late. Names the keys for the delay.
-    SlowTakeover(Component, Vec<&'static str>),
-    /// A load balancer keeps sending calls to a server that this part's failure has disabled.
-    NoOverflow(Component),
-    /// A peer is up, but `failover` is off.
-    NoFailover,
-    /// No trunk delivers a number that callers dial.
-    NumberWithoutTrunk,
-    /// The lines of the named server, or of several servers if `None`.
-    Lines(Option<String>),
-    /// The channels of the named trunk, or of several trunks if `None`.
-    Channels(Option<String>),
-    /// The disk of the named server.
-    Disk(String),
-    /// No peer is available to store a fax's second copy (its replica).
-    SecondCopy,
-    /// Faxes have no second copy, and are lost when their server fails.
-    SingleCopy,
-    /// Calls drop when this part fails, and their callers do not redial.
-    DroppedCallers(Component),
-    /// Clients or callers stay with a server that runs without this part.
-    NoServiceCheck(Component),
-    /// The errors of the named trunk.
-    TrunkErrors(String),
-    /// The time limit of the named trunk.
-    CallTimeLimit(String),
-    /// The named trunk's limit on new outgoing calls, with the keys that set it.
-    CallRate(String, Vec<&'static str>),
-    /// Faxes use up their attempts, for reasons at the far end.
-    Destinations,
-    /// A delay that is unrelated to capacity.
-    Delay(Cause),
-}
-
-/// The change that addresses a bottleneck, from the list that proposals use.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct BottleneckChange {
-    pub(crate) bottleneck: Bottleneck,
-    pub(crate) description: String,
-    pub(crate) set: Vec<String>,
-    /// Whether `[design]` permits it.
-    pub(crate) is_permitted: bool,
-}
-
-/// The change that is required when more capacity does not help.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Remedy {
-    pub(crate) bottleneck: Bottleneck,
-    /// The current and the required capacity, from further runs. For [`Bottleneck::NoFailover`],
-    /// these runs have failover enabled, and both numbers count the resource being sized. Otherwise
-    /// both count the lines or channels that are the bottleneck.
-    pub(crate) current_and_required: Option<(u32, RequiredCapacity)>,
-    /// The bottleneck that remains in those runs.
-    pub(crate) next_bottleneck: Option<Bottleneck>,
-    /// If lines and channels are both short, the numbers that are enough together.
-    pub(crate) together: Option<JointCapacity>,
-    /// The same if a slow takeover is the next bottleneck, and its delays are cut to
-    /// [`Self::SHORT_DELAY`].
-    pub(crate) with_short_delays: Option<JointCapacity>,
-}
-
-impl Remedy {
-    pub(crate) const SHORT_DELAY: Span = Span::from_secs(5);
-
-    /// Returns whether the remedy has numbers that are known to meet the targets.
-    pub(crate) fn is_sized(&self) -> bool {
-        let required = self.current_and_required.as_ref();
-        self.together.is_some()
-            || required.is_some_and(|(_, needed)| needed.min_sufficient.is_some())
-    }
-}
-
-/// Lines and channels that meet the targets together.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct JointCapacity {
-    /// The lines of each working server.
-    pub(crate) lines: u32,
-    /// The channels of each working trunk.
-    pub(crate) channels: u32,
 }
 
 /// A bound that a metric must satisfy.
@@ -465,6 +231,16 @@ impl TargetResult {
         (!self.applies, self.verdict.rank(), self.slack)
     }
 
+    /// Returns the worst of `results`.
+    pub(crate) fn worst(results: &[Self]) -> Option<&Self> {
+        results.iter().reduce(|worst, next| if next.rank() < worst.rank() { next } else { worst })
+    }
+
+    /// Returns whether the worst of `results` is worse than the worst of `others`.
+    pub(crate) fn is_worst_worse(results: &[Self], others: &[Self]) -> bool {
+        Self::worst(results).map(Self::rank) < Self::worst(others).map(Self::rank)
+    }
+
     pub(crate) fn is_of_voice(&self) -> bool {
         metrics::voice_trunk(&self.target.metric).is_some()
     }
@@ -480,41 +256,6 @@ pub(crate) fn keep_worse_results(results: &mut Vec<TargetResult>, others: Vec<Ta
         if other.rank() < result.rank() {
             *result = other;
         }
-    }
-}
-
-/// The outcome of the search for the smallest sufficient capacity.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct RequiredCapacity {
-    /// The smallest capacity known to be enough, or `None` if none up to `max_tried` is known to
-    /// be.
-    pub(crate) min_sufficient: Option<u32>,
-    /// Smaller capacities that may also be enough.
-    pub(crate) undecided: Vec<u32>,
-    /// The largest capacity known to be too small.
-    pub(crate) max_insufficient: Option<u32>,
-    pub(crate) max_tried: u32,
-}
-
-impl RequiredCapacity {
-    /// Returns the smallest capacity that may be enough, and the smallest that is known to be
-    /// enough.
-    pub(crate) fn range(&self) -> Option<[u32; 2]> {
-        let min_sufficient = self.min_sufficient?;
-        Some([self.undecided.first().copied().unwrap_or(min_sufficient), min_sufficient])
-    }
-
-    /// Returns the first and last of the capacities just below [`Self::range`] that were not among
-    /// the candidates, if there are any. These may be enough, too.
-    pub(crate) fn skipped(&self) -> Option<[u32; 2]> {
-        let first = self.max_insufficient.map_or(1, |it| it + 1);
-        let [low, _] = self.range()?;
-        (first < low).then(|| [first, low - 1])
-    }
-
-    /// Returns whether even the largest capacity tried is known to be too small.
-    pub(crate) fn is_out_of_reach(&self) -> bool {
-        self.max_insufficient == Some(self.max_tried)
     }
 }
 
@@ -662,16 +403,6 @@ pub(crate) enum Counter {
     Unreadable,
 }
 
-impl Counter {
-    /// The counters for the kinds of wait.
-    pub(crate) const WAITS: [Self; 4] = [
-        Self::WaitedForDestination,
-        Self::WaitedForLine,
-        Self::WaitedForOutage,
-        Self::WaitedForServer,
-    ];
-}
-
 /// A value for each [`Counter`]. The array's length relies on `Unreadable` being the last variant.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Counters(pub(crate) [f64; Counter::Unreadable as usize + 1]);
@@ -692,11 +423,6 @@ impl Counters {
         }))
     }
 
-    /// Returns the mean length of a call, in seconds.
-    pub(crate) fn mean_call_seconds(&self) -> f64 {
-        self.get(Counter::CallSeconds) / self.get(Counter::CompletedCalls)
-    }
-
     /// Returns the answered calls per fax, and their mean length in seconds, dropped calls included.
     pub(crate) fn answered_calls_per_fax(&self) -> (f64, f64) {
         let calls = self.get(Counter::CompletedCalls) + self.get(Counter::DroppedCalls);
@@ -706,17 +432,4 @@ impl Counters {
             (self.get(Counter::CallSeconds) + self.get(Counter::DroppedSeconds)) / calls,
         )
     }
-}
-
-/// The result of a `--choose` search on a busy day. Values are given as the user wrote them.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct BusyDaySizing {
-    /// The volume of a busy day relative to the mean.
-    pub(crate) factor: f64,
-    /// The smallest value known to be enough.
-    pub(crate) min_sufficient: Option<String>,
-    /// Smaller values that may also be enough.
-    pub(crate) undecided: Vec<String>,
-    /// The largest value known to be too small.
-    pub(crate) max_insufficient: Option<String>,
 }

@@ -1,16 +1,16 @@
 //! The changes with which a site meets its targets in every failure, with their reasons and costs.
 
 use super::capacity::TargetResult;
+use super::design::Design;
 use super::failover::PolicyFindings;
 use crate::base::units::{Bytes, Span};
 
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Proposal {
-    /// Settings and wiring come first, and assumptions last.
-    pub(crate) changes: Vec<Change>,
-    /// The `--set` options that make all changes, in order. They follow those of the user.
-    pub(crate) set: Vec<String>,
+    pub(crate) design: Design,
+    /// The changes in the order of their benefit for their cost. Empty if the search was interrupted.
+    pub(crate) steps: Vec<Step>,
     pub(crate) prices: PriceList,
     /// The single failures of the changed site. `None` if the search was interrupted.
     pub(crate) outcome: Option<PolicyFindings>,
@@ -27,6 +27,43 @@ pub(crate) struct Proposal {
     pub(crate) existing_carriers: Option<CarrierAlternative>,
     /// Whether the search reached its budget while it was looking for a cheaper design.
     pub(crate) is_cut_short: bool,
+    /// Whether it reached its budget while it was enlarging a design whose result is inconclusive.
+    pub(crate) is_unsettled: bool,
+}
+
+/// A purchase, with the settings that it makes possible, or else the settings that need no purchase.
+#[derive(Clone, Debug)]
+pub(crate) struct Step {
+    /// Indices of the changes of the proposal.
+    pub(crate) changes: Vec<usize>,
+    /// The cost of this step and of all before it.
+    pub(crate) total_cost: f64,
+    /// The worst result while nothing fails.
+    pub(crate) ordinary_day: Option<TargetResult>,
+    /// The failure that adds the most undelivered faxes, and their number.
+    pub(crate) worst_failure: Option<(String, f64)>,
+    /// Whether these figures are from a few short runs.
+    pub(crate) is_estimate: bool,
+}
+
+impl Step {
+    /// Returns a step whose figures are the `findings` of full runs.
+    pub(crate) fn confirmed(
+        changes: Vec<usize>,
+        total_cost: f64,
+        findings: &PolicyFindings,
+    ) -> Self {
+        let singles = findings.failures.iter().filter(|failure| !failure.is_pair());
+        let added =
+            singles.map(|failure| (failure.name(), failure.impact.faxes.missed.value.max(0.0)));
+        Self {
+            changes,
+            total_cost,
+            ordinary_day: findings.baseline.worst_target().cloned(),
+            worst_failure: added.reduce(|worst, next| if next.1 > worst.1 { next } else { worst }),
+            is_estimate: false,
+        }
+    }
 }
 
 /// A design without the new trunks, in which the existing ones deliver all numbers as those would have to.
@@ -43,7 +80,7 @@ pub(crate) struct CarrierAlternative {
 
 impl Proposal {
     pub(crate) fn cost(&self) -> f64 {
-        self.changes.iter().fold(0.0, |sum, change| sum + change.cost)
+        self.design.changes.iter().fold(0.0, |sum, change| sum + change.cost)
     }
 
     /// Returns whether anything is bought for which the user has given no price.
@@ -53,7 +90,7 @@ impl Proposal {
 
     /// Returns the items whose prices make up the cost, in the order of [`Item::WEIGHTS`].
     pub(crate) fn bought_items(&self) -> Vec<Item> {
-        let bought = self.changes.iter().flat_map(|change| match &change.kind {
+        let bought = self.design.changes.iter().flat_map(|change| match &change.kind {
             ChangeKind::NewPart(NewPart { item: Item::Server, .. }) => {
                 vec![Item::Server, Item::Line]
             }
@@ -77,13 +114,13 @@ impl Proposal {
 
     /// Returns the outcome if anything has changed.
     pub(crate) fn changed_outcome(&self) -> Option<&PolicyFindings> {
-        self.outcome.as_ref().filter(|_| !self.changes.is_empty())
+        self.outcome.as_ref().filter(|_| !self.design.changes.is_empty())
     }
 
     /// Returns the parts that must get redundancy of their own.
     pub(crate) fn assumed_redundant(&self) -> Vec<String> {
         let mut names = Vec::new();
-        for change in &self.changes {
+        for change in &self.design.changes {
             if let ChangeKind::Redundant { parts, .. } = &change.kind {
                 names.extend_from_slice(parts);
             }
@@ -93,7 +130,7 @@ impl Proposal {
 
     /// Returns whether any change gives a number of lines or channels.
     pub(crate) fn has_sizes(&self) -> bool {
-        self.changes.iter().any(|change| match &change.kind {
+        self.design.changes.iter().any(|change| match &change.kind {
             ChangeKind::NewPart(part) => part.item != Item::Bridge,
             kind => matches!(kind, ChangeKind::Capacity { .. }),
         })
@@ -107,6 +144,13 @@ pub(crate) struct Change {
     pub(crate) cost: f64,
     /// The result with all other changes, but not this one.
     pub(crate) reason: Option<Miss>,
+}
+
+impl Change {
+    /// Creates a change of a plan, which has no cost of its own.
+    pub(crate) const fn without_reason(kind: ChangeKind) -> Self {
+        Self { kind, keys: Vec::new(), cost: 0.0, reason: None }
+    }
 }
 
 /// A key or table with its values in the user's file and in the proposed one.
@@ -194,12 +238,17 @@ pub(crate) enum ChangeKind {
     },
     /// Each entry has a client, its old server and its new one.
     MovedClients(Vec<[String; 3]>),
-    /// More lines or channels for each of `parts`.
+    /// Another number of lines or channels for each of `parts`.
     Capacity {
         item: Item,
         parts: Vec<String>,
         from: u32,
         to: u32,
+    },
+    /// A value of `--choose`.
+    Chosen {
+        path: String,
+        value: String,
     },
     LargerDisks {
         servers: Vec<String>,
@@ -234,7 +283,9 @@ impl ChangeKind {
             | Self::AllPeers { .. }
             | Self::SharedTrunk { .. }
             | Self::MovedClients(_) => (2, "wiring"),
-            Self::Capacity { .. } | Self::LargerDisks { .. } => (3, "capacity"),
+            Self::Capacity { .. } | Self::Chosen { .. } | Self::LargerDisks { .. } => {
+                (3, "capacity")
+            }
             Self::NewPart(_) | Self::PairedBalancer { .. } => (4, "new_part"),
             Self::Redundant { .. } => (5, "assumption"),
         }

@@ -5,30 +5,26 @@
 //!
 //! - `site` holds the scenario and its controls. Each value of a control stands for `--set` options
 //!   or for an extra fault.
-//! - `peaks` tries an outage at each peak of traffic.
-//! - `capacity::incremental` estimates how many lines or channels are needed, and
-//!   refines that answer with each run.
+//! - `refinement` finds how many lines or channels are needed, and refines that answer with each run.
 //! - `page` renders the HTML. The page's script only inserts it.
 
 pub(crate) mod page;
-mod peaks;
+mod refinement;
 mod site;
 
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
+use self::refinement::{Refinement, RunCache};
+use self::site::Site;
 use crate::base::ordering::CompactMap;
 use crate::base::words::capitalise;
 use crate::report::screen::Screen;
 use crate::report::{format, run};
-use crate::scenario::{LoadedScenario, ScenarioError};
+use crate::scenario::LoadedScenario;
 use crate::simulation;
-use crate::sizing::capacity::incremental::{IncrementalPlanner, RunCache};
-use crate::sizing::design::add_changes;
-use crate::sizing::results::capacity::{CapacityPlan, SizedTrunk};
+use crate::sizing::results::plan::Plan;
 use crate::sizing::what_if::page::{SliderResult, WhatIfView, render_controls, render_outputs};
-use peaks::PeakPlanners;
-use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};
 
 /// A request from the page's script.
@@ -55,20 +51,14 @@ pub struct WhatIfSession {
     choices: Vec<usize>,
     /// The scenario with `choices` applied, and any outage at the first peak.
     loaded: Option<LoadedScenario>,
-    /// A planner for each capacity slider that matters in `loaded`, with the slider's index. They
+    /// The search for each capacity slider that matters in `loaded`, with the slider's index. They
     /// run one after the other. Empty if the scenario has no targets.
-    planners: Vec<(usize, PeakPlanners)>,
-    /// The runs for earlier choices, by [`cache_key`] and then by peak.
-    caches: CompactMap<(usize, Vec<usize>), Vec<RunCache>>,
+    searches: Vec<(usize, Refinement)>,
+    runs: RunCache,
+    /// For each capacity slider, the curves with all other controls at their initial values.
+    initial_curves: CompactMap<usize, Vec<Vec<(u32, f64)>>>,
     /// The reason why a run for `choices` has no result. Replaces the answer.
-    limit_error: Option<ScenarioError>,
-}
-
-/// Returns the key of the runs that size the capacity slider at index `slider`. The key omits that
-/// slider's own choice, because one cache holds the runs for all its values.
-fn cache_key(slider: usize, choices: &[usize]) -> (usize, Vec<usize>) {
-    let others = choices.iter().enumerate().filter(|(control, _)| *control != slider);
-    (slider, others.map(|(_, choice)| *choice).collect())
+    problem: Option<String>,
 }
 
 impl WhatIfSession {
@@ -100,41 +90,32 @@ impl WhatIfSession {
 
     fn set_choices(&mut self, choices: Vec<usize>) -> Result<Json, String> {
         let Some(site) = &self.site else { return Err("no scenario is loaded".to_owned()) };
-        let loaded = site.apply_choices(&choices, 0)?;
-        let mut requests = site.capacity_requests(&loaded, &choices)?;
-        for peak in 1..site.chosen_outages(&choices).len() {
-            requests
-                .extend(site.capacity_requests(&site.apply_choices(&choices, peak)?, &choices)?);
+        let loaded = site.apply_choices(&choices, true)?;
+        let mut searches = Vec::new();
+        for (slider, question) in site.questions(&choices)? {
+            searches.push((slider, Refinement::new(question).map_err(|error| error.to_string())?));
         }
-        for (slider, planners) in self.planners.drain(..) {
-            self.caches.insert(cache_key(slider, &self.choices), planners.into_caches());
-        }
-        let mut by_slider = CompactMap::<_, Vec<_>>::new();
-        for (slider, request) in requests {
-            by_slider.entry(slider).or_default().push(request);
-        }
-        for (slider, requests) in by_slider {
-            let mut caches = self.caches.remove(&cache_key(slider, &choices)).into_iter().flatten();
-            let planner = |request| {
-                IncrementalPlanner::new(request, site.curve_capacities(slider), caches.next())
-            };
-            self.planners.push((slider, PeakPlanners(requests.into_iter().map(planner).collect())));
+        for (slider, search) in std::mem::replace(&mut self.searches, searches) {
+            let curves = &search.plan().rows[0].curves;
+            if site.is_initial_apart_from(slider, &self.choices) && !curves.is_empty() {
+                self.initial_curves.insert(slider, curves.clone());
+            }
         }
         let text = loaded.text_with_overrides();
-        (self.loaded, self.choices, self.limit_error) = (Some(loaded), choices, None);
+        (self.loaded, self.choices, self.problem) = (Some(loaded), choices, None);
         Ok(json!({ "text": text }))
     }
 
     /// Executes one more run, and returns whether others remain.
     fn step(&mut self) -> bool {
-        for (_, planner) in &mut self.planners {
-            if self.limit_error.is_some() {
+        for (_, search) in &mut self.searches {
+            if self.problem.is_some() {
                 break;
             }
-            match planner.step() {
+            match search.step(&mut self.runs) {
                 Ok(true) => return true,
                 Ok(false) => {}
-                Err(stopped) => self.limit_error = stopped.into_limit_error(),
+                Err(error) => self.problem = Some(error.to_string()),
             }
         }
         false
@@ -142,11 +123,11 @@ impl WhatIfSession {
 
     fn show(&self) -> Json {
         let Some(site) = &self.site else { return json!({}) };
-        if let Some(error) = &self.limit_error {
+        if let Some(error) = &self.problem {
             let say = format::escape_xml(&capitalise(&format!("{error}.")));
             return json!({ "html": { "asked": "", "say": say, "results": "", "more": "" } });
         }
-        let (Some(first), Some(loaded)) = (self.planners.first(), &self.loaded) else {
+        let (Some(first), Some(loaded)) = (self.searches.first(), &self.loaded) else {
             let hint = "Edit the scenario below to see its results.";
             // The keys name the page's output areas: `asked` is the question, `say` the verdict,
             // and `more` the details.
@@ -154,33 +135,31 @@ impl WhatIfSession {
         };
         let sliders: Vec<_> = (0..site.resources.len()).map(|it| self.slider_result(it)).collect();
         // The verdict names a capacity that can be made sufficient, if there is one.
-        let is_sufficient =
-            |plan: &CapacityPlan| plan.situations[0].needed.min_sufficient.is_some();
-        let can_suffice = |slider: usize| matches!(&sliders[slider], SliderResult::Known(plan) if is_sufficient(plan));
-        let (slider, planners) = self.planners.iter().find(|it| can_suffice(it.0)).unwrap_or(first);
-        let (planner, mut answer, is_final) = planners.worst();
-        add_changes(&mut answer, loaded);
-        let trunk = site.resources[*slider].distinct_trunk(&loaded.scenario);
-        answer.trunks.extend(trunk.map(|name| SizedTrunk { name: name.to_owned(), floor: 0 }));
-        let worst_start = answer.situations[0].kind.outage().map(|outage| outage.at);
-        let first_start = site.chosen_outages(&self.choices).first().map(|outage| outage.at);
-        if let Some(first_start) = first_start.filter(|_| first_start != worst_start) {
-            answer.caveats.push(format!(
+        let can_suffice = |plan: &Plan| !plan.sizes.enough.is_empty();
+        let (slider, search) =
+            self.searches.iter().find(|(_, search)| can_suffice(search.plan())).unwrap_or(first);
+        let mut plan = search.plan().clone();
+        let worst_start =
+            plan.rows[0].now.as_ref().and_then(|now| now.kind.outage()).map(|outage| outage.at);
+        if let Some(outage) = site
+            .chosen_outage(&self.choices)
+            .filter(|outage| worst_start.is_some_and(|at| at != outage.at))
+        {
+            plan.caveats.push(format!(
                 "The outage was tried at each peak of traffic, and this is the worst. The scenario \
                  below has it at {}.",
-                loaded.scenario.start.after(first_start)
+                loaded.scenario.start.after(outage.at)
             ));
         }
-        let initial_choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
-        // The baseline, shown for comparison, is the scenario with every control at its initial
-        // value.
-        let initial_cache = self.caches.get(&cache_key(*slider, &initial_choices));
-        let baseline_curves = initial_cache.map(|caches| planner.curves_from(&caches[0]));
+        let initial_curves = self
+            .initial_curves
+            .get(slider)
+            .filter(|_| !site.is_initial_apart_from(*slider, &self.choices));
         let view = WhatIfView {
-            plan: &answer,
-            is_complete: is_final,
-            curves: &planner.curves(),
-            baseline_curves: baseline_curves.as_deref(),
+            plan: &plan,
+            is_judged: search.is_judged(),
+            is_sized: search.is_sized(),
+            initial_curves: initial_curves.map(Vec::as_slice),
             sliders: &sliders,
             controls: &site.controls,
             choices: &self.choices,
@@ -188,13 +167,11 @@ impl WhatIfSession {
         json!({ "html": render_outputs(&view) })
     }
 
-    fn slider_result(&self, slider: usize) -> SliderResult {
-        let Some((_, planners)) = self.planners.iter().find(|it| it.0 == slider) else {
-            return SliderResult::Unused;
-        };
-        match planners.has_runs().then(|| planners.worst()) {
-            Some((_, plan, true)) => SliderResult::Known(Box::new(plan)),
-            _ => SliderResult::Pending,
+    fn slider_result(&self, slider: usize) -> SliderResult<'_> {
+        match self.searches.iter().find(|(own, _)| *own == slider) {
+            None => SliderResult::Unused,
+            Some((_, search)) if search.is_sized() => SliderResult::Known(&search.plan().rows[0]),
+            Some(_) => SliderResult::Pending,
         }
     }
 

@@ -8,20 +8,16 @@ use crate::analysis::experiment::outage::Outage;
 use crate::analysis::experiment::run_source::KeyedRun as _;
 use crate::base::ids::Part;
 use crate::base::ordering::StableSort as _;
-use crate::base::units::Span;
+use crate::base::units::{Span, Time};
 use crate::base::words::capitalise;
 use crate::node::systems;
 use crate::scenario::{
-    Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, Overrides, Scenario, Traffic, parse,
-    unquote,
+    Arrivals, Axis, LoadedScenario, Overrides, Scenario, Traffic, parse, unquote,
 };
-use crate::sizing::capacity::CapacityRequest;
 use crate::sizing::capacity::resource::SizedResource;
-use crate::sizing::cases::criteria::Targets;
-use crate::sizing::cases::evaluation::RunLimit;
-use crate::sizing::cases::{CaseError, Requirements, WorkPeaks, add_voice_targets};
-use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
+use crate::sizing::cases::{CaseError, Requirements, WorkPeaks};
 use crate::sizing::what_if::page::{Control, ControlKind};
+use crate::sizing::what_if::refinement::SliderQuestion;
 
 /// The approximate number of capacities that are plotted on each curve of results against capacity.
 const CURVE_POINTS: usize = 12;
@@ -69,8 +65,8 @@ pub(crate) fn self_contained_text(loaded: &LoadedScenario) -> (String, usize) {
 enum ScenarioChange {
     /// Applies these `--set` options.
     Set(Vec<String>),
-    /// Adds one of these outages of a server or trunk. There is one for each peak.
-    Outage(Vec<Outage>),
+    /// Takes a server or trunk down. This is the outage at the first of the times that are tried.
+    Outage(Outage),
 }
 
 /// A scenario with its controls.
@@ -83,6 +79,7 @@ pub(super) struct Site {
     /// The lines or channels whose required number the page estimates. Each has a slider, and
     /// these are the first controls. Empty if the scenario has no targets.
     pub(super) resources: Vec<SizedResource>,
+    work_peaks: Vec<Time>,
 }
 
 impl Site {
@@ -93,9 +90,15 @@ impl Site {
             title => title.clone(),
         };
         let input = input.clone();
-        let mut site =
-            Self { input, title, controls: Vec::new(), changes: Vec::new(), resources: Vec::new() };
-        if site.parse_targets(&loaded)?.is_none() {
+        let mut site = Self {
+            input,
+            title,
+            controls: Vec::new(),
+            changes: Vec::new(),
+            resources: Vec::new(),
+            work_peaks: Vec::new(),
+        };
+        if !site.has_targets(&loaded)? {
             return Ok(site);
         }
         site.add_capacity_controls(&loaded)?;
@@ -229,17 +232,19 @@ impl Site {
     fn add_outage_control(&mut self, loaded: &LoadedScenario) {
         let (scenario, duration) = (&loaded.scenario, Some(OUTAGE_DURATION));
         let measured = WorkPeaks::of(scenario).and_then(|peaks| peaks.simulate(&mut || true).ok());
-        let work_peaks = &WorkPeaks::times(&measured.unwrap_or_default());
-        let requirements =
-            Requirements { targets: &self.input.targets, work_peaks, ..Requirements::default() };
-        let starts = requirements.outage_starts(loaded, duration);
+        self.work_peaks = WorkPeaks::times(&measured.unwrap_or_default());
+        let requirements = Requirements {
+            targets: &self.input.targets,
+            work_peaks: &self.work_peaks,
+            ..Requirements::default()
+        };
+        let Some(&start) = requirements.outage_starts(loaded, duration).first() else { return };
         let servers = (0..scenario.servers.len()).map(|it| Part::Server(it.into()));
         let parts = servers.chain((0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())));
         let mut choices = vec![("nothing".to_owned(), ScenarioChange::Set(Vec::new()))];
         for part in parts.take(MAX_OUTAGE_CHOICES) {
-            let outages = starts.iter().map(|&at| Outage::new(scenario, vec![part], at, duration));
-            choices
-                .push((scenario.component(part).path(), ScenarioChange::Outage(outages.collect())));
+            let outage = Outage::new(scenario, vec![part], start, duration);
+            choices.push((scenario.component(part).path(), ScenarioChange::Outage(outage)));
         }
         self.add_control("down", "Outage", ControlKind::DropDown, 0, choices);
     }
@@ -309,31 +314,37 @@ impl Site {
         Ok(())
     }
 
-    /// Returns the outage that `choices` select, at each peak. Empty if they select none.
-    pub(super) fn chosen_outages(&self, choices: &[usize]) -> &[Outage] {
-        for (changes, &choice) in self.changes.iter().zip(choices) {
-            if let Some(ScenarioChange::Outage(outages)) = changes.get(choice) {
-                return outages;
+    pub(super) fn chosen_outage(&self, choices: &[usize]) -> Option<&Outage> {
+        self.changes.iter().zip(choices).find_map(|(changes, &choice)| {
+            match changes.get(choice)? {
+                ScenarioChange::Outage(outage) => Some(outage),
+                ScenarioChange::Set(_) => None,
             }
-        }
-        &[]
+        })
     }
 
-    /// Returns the scenario with `choices` applied, and any outage at the peak with the index `peak`.
+    /// Returns whether `choices` leave all controls but the one at the index `slider` as they were at first.
+    pub(super) fn is_initial_apart_from(&self, slider: usize, choices: &[usize]) -> bool {
+        let mut controls = self.controls.iter().zip(choices).enumerate();
+        controls.all(|(index, (control, &choice))| index == slider || choice == control.initial)
+    }
+
+    /// Returns the scenario with `choices` applied. Any outage is left out, unless it `has_outage`.
     pub(super) fn apply_choices(
         &self,
         choices: &[usize],
-        peak: usize,
+        has_outage: bool,
     ) -> Result<LoadedScenario, String> {
         let (mut text, mut overrides) = (self.input.text.clone(), Vec::new());
         for ((control, changes), &choice) in self.controls.iter().zip(&self.changes).zip(choices) {
             match changes.get(choice) {
                 Some(_) if choice == control.initial => {}
                 Some(ScenarioChange::Set(options)) => overrides.extend(options.iter().cloned()),
-                Some(ScenarioChange::Outage(outages)) => {
+                Some(ScenarioChange::Outage(_)) if !has_outage => {}
+                Some(ScenarioChange::Outage(outage)) => {
                     let scenario = parse_scenario(&self.input, &text, Vec::new())?.scenario;
                     text += if text.ends_with('\n') { "" } else { "\n" };
-                    text += &outages[peak].fault_tables(&scenario);
+                    text += &outage.fault_tables(&scenario);
                 }
                 None => return Err(format!("{} has no choice {choice}", control.label)),
             }
@@ -341,83 +352,52 @@ impl Site {
         parse_scenario(&self.input, &text, overrides)
     }
 
-    /// Returns the kind of situation that `choices` describe: normal operation (the baseline) or an
-    /// outage. `scenario` must have the choices applied, so that a selected outage is its last
-    /// fault.
-    fn situation_kind(
-        &self,
-        scenario: &Scenario,
-        choices: &[usize],
-    ) -> Result<SituationKind, String> {
-        let has_outage = !self.chosen_outages(choices).is_empty();
-        let Some(Fault { part, when: FaultSchedule::At { instants, repair_after }, .. }) =
-            scenario.faults.last().filter(|_| has_outage)
-        else {
-            return Ok(SituationKind::Baseline);
-        };
-        let (at, duration) = (instants[0], *repair_after);
-        let window = scenario
-            .outage_window(at, duration)
-            .ok_or("the outage lies outside the measured period")?;
-        Ok(SituationKind::Outage(OutageSpec {
-            part: OutageSubject::Scripted(scenario.component(*part)),
-            at,
-            duration,
-            window,
-            is_further_time: false,
-        }))
-    }
-
-    /// Returns the targets, or `None` if none are given and no default applies.
-    fn parse_targets(&self, loaded: &LoadedScenario) -> Result<Option<Targets>, String> {
-        let requirements = Requirements { targets: &self.input.targets, ..Requirements::default() };
-        match requirements.targets(loaded) {
-            Ok(mut targets) => {
-                add_voice_targets(&mut targets, loaded);
-                Ok(Some(targets))
-            }
-            Err(CaseError::NoDefaultTarget) => Ok(None),
+    /// Returns whether targets are given, or a default applies.
+    fn has_targets(&self, loaded: &LoadedScenario) -> Result<bool, String> {
+        match (Requirements { targets: &self.input.targets, ..Requirements::default() })
+            .targets(loaded)
+        {
+            Ok(_) => Ok(true),
+            Err(CaseError::NoDefaultTarget) => Ok(false),
             Err(error) => Err(error.to_string()),
         }
     }
 
-    /// Returns the index of each capacity slider that matters in `loaded`, with the request to find
-    /// the capacity that it needs while all other controls stay as they are.
-    pub(super) fn capacity_requests(
+    /// Returns the index of each capacity slider that matters with these `choices`, and the question of the size that
+    /// it needs while all other controls stay as they are.
+    pub(super) fn questions(
         &self,
-        loaded: &LoadedScenario,
         choices: &[usize],
-    ) -> Result<Vec<(usize, CapacityRequest)>, String> {
-        if self.resources.is_empty() {
+    ) -> Result<Vec<(usize, SliderQuestion)>, String> {
+        let site = self.apply_choices(choices, false)?;
+        if self.resources.is_empty() || !self.has_targets(&site)? {
             return Ok(Vec::new());
         }
-        let scenario = &loaded.scenario;
-        let Some(targets) = self.parse_targets(loaded)? else { return Ok(Vec::new()) };
-        let outages = self.chosen_outages(choices).iter();
-        let outages: Vec<_> = outages
-            .filter_map(|outage| scenario.outage_window(outage.at, outage.duration))
-            .collect();
-        let targets = targets.for_times(scenario, &outages);
-        let kind = self.situation_kind(scenario, choices)?;
+        let failed = self.chosen_outage(choices).map(|outage| outage.parts[0]);
         let mut sliders: Vec<_> = (0..self.resources.len()).collect();
-        sliders.retain(|slider| !is_cut_off(&self.resources[*slider], scenario, &kind));
+        sliders.retain(|&slider| {
+            !failed.is_some_and(|part| is_cut_off(&self.resources[slider], &site.scenario, part))
+        });
         if sliders.is_empty() {
             // The page still needs a verdict.
             sliders.push(0);
         }
-        let request = |slider: usize| {
-            let (resource, situations) =
-                (self.resources[slider].clone(), vec![(kind.clone(), targets.clone())]);
-            let request =
-                CapacityRequest::new(loaded, resource, situations, RunLimit::new(None, scenario));
-            Ok((slider, request.map_err(|error| error.to_string())?))
+        let question = |slider: usize| SliderQuestion {
+            site: site.clone(),
+            resource: self.resources[slider].clone(),
+            targets: self.input.targets.clone(),
+            outage: failed.map(|part| {
+                format!("{} down for {OUTAGE_DURATION}", site.scenario.component(part).path())
+            }),
+            work_peaks: self.work_peaks.clone(),
+            curve_sizes: self.curve_capacities(slider),
         };
-        sliders.into_iter().map(request).collect()
+        Ok(sliders.into_iter().map(|slider| (slider, question(slider))).collect())
     }
 
     /// Returns the capacities at which the curves of the capacity slider at index `slider` have a
     /// point.
-    pub(super) fn curve_capacities(&self, slider: usize) -> Vec<u32> {
+    fn curve_capacities(&self, slider: usize) -> Vec<u32> {
         let capacities = &self.controls[slider].values;
         let capacities: Vec<_> =
             capacities.iter().filter_map(|capacity| capacity.parse().ok()).collect();
@@ -428,19 +408,14 @@ impl Site {
     }
 }
 
-/// Returns whether `resource` is a trunk that carries nothing in a situation of this `kind`,
-/// because the trunk or its only server is down.
-fn is_cut_off(resource: &SizedResource, scenario: &Scenario, kind: &SituationKind) -> bool {
-    let (SizedResource::Channels(trunk), Some(OutageSubject::Scripted(failed))) =
-        (resource, kind.outage().map(|outage| &outage.part))
-    else {
-        return false;
-    };
+/// Returns whether `resource` is a trunk that carries nothing while the part `failed` is down.
+fn is_cut_off(resource: &SizedResource, scenario: &Scenario, failed: Part) -> bool {
+    let SizedResource::Channels(trunk) = resource else { return false };
     let is_working_user = |server: usize| {
-        failed.part != Part::Server(server.into())
+        failed != Part::Server(server.into())
             && scenario.trunks_of(server.into()).any(|it| it.index() == *trunk)
     };
-    failed.part == Part::Trunk((*trunk).into()) || !(0..scenario.servers.len()).any(is_working_user)
+    failed == Part::Trunk((*trunk).into()) || !(0..scenario.servers.len()).any(is_working_user)
 }
 
 fn parse_scenario(

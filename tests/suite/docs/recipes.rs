@@ -61,7 +61,7 @@ fn recipes_have_their_effect() {
         assert!(text.ends_with("\n3 passed\n"), "{words}: {text}");
     }
     let plan = run_with_recipe("sla", "", "plan site.toml --replications 5");
-    assert!(plan.contains("90 % of outgoing faxes within 15 minutes"), "{plan}");
+    assert!(plan.contains("sent in 15 min") && plan.contains(" 90 %"), "{plan}");
     let table = run_with_recipe(
         "raid mirror risk ups power",
         "",

@@ -65,13 +65,13 @@ pub(in crate::cli) struct Failover {
     #[arg(long, requires = "report")]
     open: bool,
     /// Run one shard of the failures: K/N with K from 0, or `slurm` or `kubernetes/N` in an array job. `faxsim merge`
-    /// combines the shards and tries the remedies
+    /// combines the shards
     #[arg(long, value_name = "K/N", requires = "folder", value_parser = shard::parse)]
     shard: Option<Shard>,
     /// Print the findings as JSON instead of text
     #[arg(long, conflicts_with = "shard")]
     json: bool,
-    /// Print every failure, and try single remedies for the worst
+    /// Print every failure, and the reasons for any changes
     #[arg(long)]
     all: bool,
 }
@@ -85,7 +85,7 @@ struct AnalysisOptions {
     /// How long the outage lasts, such as "4 h". Default: 1 h
     #[arg(long = "for", value_name = "TIME")]
     duration: Option<String>,
-    /// Fail only these parts, named as in `[[faults]]`; separated by commas or repeated
+    /// Fail only these parts, named as in `[[faults]]`, and try single remedies for them; separated by commas or repeated
     #[arg(long = "part", value_name = "PART", value_delimiter = ',')]
     parts: Vec<String>,
     /// Also fail two parts at a time (N-2)
@@ -160,20 +160,24 @@ impl Failover {
             .clone()
             .or_else(|| Self::proposal_in_folder(&analysis, self.report.is_some(), is_merge));
         request.proposed_file = proposed_file.map(|path| path.display().to_string());
-        let result = analysis.judge_failures(&request, &studies)?;
-        self.present(&analysis, &command, result, format)
+        let mut result = analysis.judge_failures(&request, &studies)?;
+        let mut opening = String::new();
+        if format == OutputFormat::Table && request.proposed_file.is_some() {
+            opening = output::render_opening(&result);
+            screen::print(&opening)?;
+        }
+        analysis.add_proposal(&request, &studies, &mut result)?;
+        self.present(&analysis, &command, result, format, &opening)
     }
 
     fn request(&self, is_merge: bool) -> FailoverRequest {
         let AnalysisOptions { at, duration, parts, pairs, policies, targets, set } =
             self.options.clone();
-        let has_folder = self.report.is_some() || self.study.out.is_some();
         FailoverRequest {
             options: CaseOptions { at, duration, parts, pairs, policies, targets, set },
             replications: self.replications,
             proposed_file: None,
             is_merge,
-            skips_remedies: !(self.all || self.json || has_folder) && self.options.parts.is_empty(),
         }
     }
 
@@ -211,13 +215,14 @@ impl Failover {
         folder::publish(files, Origin::default())
     }
 
-    /// Prints `result`, and writes its files.
+    /// Prints `result` after its `opening`, which is on the screen already, and writes its files.
     fn present(
         &self,
         analysis: &Analysis,
         command: &Command,
         mut result: analysis::Failover,
         format: OutputFormat,
+        opening: &str,
     ) -> Result<(), Failure> {
         let text = output::render(&result, format, self.all, self.report.as_deref());
         let finished = analysis.check_finished(&result);
@@ -235,7 +240,7 @@ impl Failover {
             proposed_files::write(analysis.site(), &decision.proposal, path)?;
         }
         drop(deferral);
-        screen::print(&text)?;
+        screen::print(text.trim_prefix(opening))?;
         finished?;
         if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
             screen::open(&folder.join(page::FILE))?;
@@ -247,7 +252,8 @@ impl Failover {
 /// Succeeds if the targets hold under every policy, in every failure.
 fn check_targets(result: &analysis::Failover) -> Result<(), Failure> {
     let findings = result.findings();
-    let has_changes = result.decision.iter().any(|decision| !decision.proposal.changes.is_empty());
+    let has_changes =
+        result.decision.iter().any(|decision| !decision.proposal.design.changes.is_empty());
     let on_miss = if findings.policies.len() > 1 {
         "a target is missed under at least one of the policies"
     } else if has_changes {

@@ -44,6 +44,15 @@ pub(super) fn render(
     }
 }
 
+/// Formats the failures of `result`, whose proposal is still to come. The text of [`render`] starts with this.
+pub(super) fn render_opening(result: &Failover) -> String {
+    let findings = shown_findings(result);
+    let comparison = result.comparison();
+    let answer =
+        FailoverAnswer { has_proposal: true, ..answer(result, &findings, comparison.as_ref()) };
+    screen::render_opening(&answer.report())
+}
+
 fn answer<'a>(
     result: &'a Failover,
     findings: &'a FailoverFindings,
@@ -52,6 +61,7 @@ fn answer<'a>(
     FailoverAnswer {
         findings,
         comparison,
+        has_proposal: result.decision.is_some(),
         decision: result.decision.as_ref(),
         scenario: result.baselines.last().expect("there is a file"),
         file: &result.file,
@@ -94,7 +104,8 @@ pub(super) fn stage_page(
         let names = analysis.files.iter().map(|file| file.name.clone());
         sites.extend(names.zip(result.baselines.iter().map(Diagram::of_site)));
     }
-    let changes = result.decision.as_ref().map_or(&[][..], |decision| &decision.proposal.set);
+    let changes =
+        result.decision.as_ref().map_or(&[][..], |decision| &decision.proposal.design.set);
     let page = FailoverPage {
         answer: answer(result, &findings, comparison.as_ref()),
         proposed: &analysis.site().with_overrides(changes)?.scenario,

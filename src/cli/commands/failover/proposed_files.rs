@@ -22,7 +22,11 @@ pub(super) fn text(
     proposal: &Proposal,
     path: &Path,
 ) -> Result<String, Failure> {
-    Ok(proposed_file::marked(&site.changed_file(&proposal.set, path)?, proposal.outcome.is_some()))
+    Ok(proposed_file::marked(
+        &site.changed_file(&proposal.design.set, path)?,
+        "failover",
+        proposal.outcome.is_some(),
+    ))
 }
 
 pub(super) fn write(

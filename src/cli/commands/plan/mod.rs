@@ -1,9 +1,9 @@
 //! `faxsim plan`: checks whether a site has enough capacity, finds the minimum that meets the
-//! targets, and compares it with queueing theory and rules of thumb.
+//! targets, and compares it with queueing theory.
 
 mod prices;
-mod status;
 
+use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args, value_parser};
@@ -14,23 +14,23 @@ use super::merge::Merge;
 use crate::analysis::store::folder::Storage;
 use crate::analysis::study_store::manifest::SavedStudy;
 use crate::analysis::study_store::outputs::Outputs;
+use crate::analysis::study_store::proposed_file::{self, name_in_report};
 use crate::analysis::{self, AnalysisError, PlanRequest};
 use crate::base::user_files::layout::{chart_file, real_path};
-use crate::cli::exit::Failure;
+use crate::cli::exit::{Exit, Failure};
 use crate::cli::help_footer;
 use crate::cli::output::reporting::ReportWriter;
 use crate::cli::output::what_if::{self, SliderArguments};
 use crate::cli::output::{folder, scenario_notes, screen};
 use crate::cli::study::StudyArguments;
-use crate::cli::study::output::report_location;
-use crate::report::file_names::{SITE_CHART, SUMMARY_JSON_FILE, TARGETS_FILE};
+use crate::record::sizing::TargetVerdict;
+use crate::report::file_names::{PLAN_CHARTS, SUMMARY_JSON_FILE, TARGETS_FILE};
 use crate::report::json;
 use crate::report::origin::Command;
 use crate::report::page;
 use crate::scenario::LoadedScenario;
-use crate::sizing::plan::Answer;
-use crate::sizing::report::page::capacity::ScenarioSource;
-use crate::sizing::report::page::{capacity, designs};
+use crate::sizing::report::plan::{page as plan_page, report};
+use crate::sizing::report::target_table;
 use crate::sizing::what_if::PageInput;
 
 const EXAMPLES: &str = "  faxsim plan site.toml --report answer --open
@@ -81,7 +81,7 @@ pub(in crate::cli) struct Plan {
     replications: Option<u32>,
     #[command(flatten)]
     study: StudyArguments,
-    /// Write a one-page report to this folder: index.html. A build with the feature `what-if` adds
+    /// Write a one-page report to this folder: index.html, and the advised design as proposed.toml. A build with the feature `what-if` adds
     /// what-if.html, where readers can change the inputs
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
@@ -90,7 +90,7 @@ pub(in crate::cli) struct Plan {
     /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
-    /// Show every situation, the method and the formulas, instead of one screen
+    /// Also show each result with its interval, the sizes tried, the headroom, the formula and the method
     #[arg(long)]
     all: bool,
     /// Print the findings as JSON instead of text
@@ -133,61 +133,81 @@ impl Plan {
         let analysis =
             self.study.analysis(std::slice::from_ref(&self.file), &self.set, self.storage()?)?;
         let site = analysis.site();
-        let request = self.request()?;
+        let request = self.request(format)?;
         let command = request.command_line(&analysis.files[0]);
         let has_page_beside_runs = analysis.storage.outputs != Outputs::Tables;
         let separate_report = match &self.report {
-            Some(path) if !has_page_beside_runs => Some(start_report(path, &command, site)?),
+            Some(path) if !has_page_beside_runs => {
+                Some((path, self.start_report(path, &command, site)?))
+            }
             _ => None,
         };
         let mut plan = analysis.plan_until_cancelled(&request)?;
         if let Some(progress) = &plan.cancellation {
-            screen::print(&self.render(&plan, format, None))?;
+            screen::print(&self.render(&plan, format, None, None))?;
             return Err(AnalysisError::Cancelled(progress.clone()).into());
         }
+        let mut proposed_file = None;
         if let Some((path, manifest)) = analysis.store.finish_folder()?
             && let Some(files) = folder::start_results(&path, &manifest, has_page_beside_runs)?
         {
             let mut writer = ReportWriter::new(files, &command);
-            add_data(&mut writer, site, &plan)?;
+            proposed_file = self.add_data(&mut writer, &path, site, &plan)?;
             if has_page_beside_runs {
                 self.write_page(writer, site, &plan)
             } else {
                 writer.publish()
             }?;
         }
-        if let Some(mut writer) = separate_report {
-            add_data(&mut writer, site, &plan)?;
+        if let Some((path, mut writer)) = separate_report {
+            proposed_file = self.add_data(&mut writer, path, site, &plan)?;
             self.write_page(writer, site, &plan)?;
         }
         if format != OutputFormat::Json {
-            scenario_notes::remove_printed(plan.answer.warnings_mut());
+            scenario_notes::remove_printed(&mut plan.caveats);
         }
-        screen::print(&self.render(&plan, format, self.report.as_deref()))?;
+        screen::print(&self.render(
+            &plan,
+            format,
+            self.report.as_deref(),
+            proposed_file.as_deref(),
+        ))?;
         if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
             screen::open(&folder.join(page::FILE))?;
         }
-        status::of(&plan, &self.choose)
-    }
-
-    /// Formats `plan` for standard output. `report` is the folder of a page that has been written.
-    fn render(&self, plan: &analysis::Plan, format: OutputFormat, report: Option<&Path>) -> String {
-        match format {
-            OutputFormat::Json => plan.render_json(),
-            OutputFormat::Csv => {
-                let mut bytes = Vec::new();
-                plan.write_targets(&mut bytes).expect("writing to memory succeeds");
-                String::from_utf8_lossy_owned(bytes)
-            }
-            OutputFormat::Table if !self.all => screen::render_summary(plan.summary(), report),
-            OutputFormat::Table => {
-                let location = report.map(|folder| format!("\n{}", report_location(folder)));
-                plan.to_text() + &location.unwrap_or_default()
-            }
+        match plan.verdict() {
+            TargetVerdict::Yes => Ok(()),
+            TargetVerdict::No => Err(Failure::result(
+                Exit::CheckFailed,
+                "no design that was tried meets the targets",
+            )),
+            TargetVerdict::Undecided => Err(Failure::result(
+                Exit::Undecided,
+                "it is inconclusive whether any design meets the targets; increase --replications",
+            )),
         }
     }
 
-    fn request(&self) -> Result<PlanRequest, Failure> {
+    /// Formats `plan` for standard output. `folder` is that of a page that has been written.
+    fn render(
+        &self,
+        plan: &analysis::Plan,
+        format: OutputFormat,
+        folder: Option<&Path>,
+        proposed_file: Option<&str>,
+    ) -> String {
+        match format {
+            OutputFormat::Json => plan.to_json(),
+            OutputFormat::Csv => {
+                let mut bytes = Vec::new();
+                target_table::write(plan, &mut bytes).expect("writing to memory succeeds");
+                String::from_utf8_lossy_owned(bytes)
+            }
+            OutputFormat::Table => screen::render(&report(plan, proposed_file), self.all, folder),
+        }
+    }
+
+    fn request(&self, format: OutputFormat) -> Result<PlanRequest, Failure> {
         Ok(PlanRequest {
             targets: self.targets.clone(),
             choose: self.choose.clone(),
@@ -198,70 +218,76 @@ impl Plan {
             price_options: self.prices.to_args().collect(),
             sliders: self.sliders.vary.clone(),
             wants_page: self.report.is_some(),
-            skips_json: !self.json && self.study.out.is_none() && self.report.is_none(),
+            skips_details: format == OutputFormat::Table
+                && !self.all
+                && self.study.out.is_none()
+                && self.report.is_none(),
         })
+    }
+
+    fn file_name(&self) -> Cow<'_, str> {
+        self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy()
+    }
+
+    /// Starts a report in a folder without runs. All its files are checked now, because the folder of the runs changes first.
+    fn start_report<'c>(
+        &self,
+        path: &Path,
+        command: &'c Command,
+        site: &LoadedScenario,
+    ) -> Result<ReportWriter<'c>, Failure> {
+        let charts = PLAN_CHARTS.map(chart_file);
+        let mut names =
+            vec![page::FILE, SUMMARY_JSON_FILE, TARGETS_FILE, name_in_report(&self.file_name())];
+        names.extend(charts.iter().map(String::as_str));
+        let files = folder::start(path, &names)?;
+        folder::check_scenario_copy(path, site)?;
+        Ok(ReportWriter::new(files, command))
+    }
+
+    /// Adds the files that the `folder` of a plan has with or without a page. Returns the path of any advised design.
+    fn add_data(
+        &self,
+        writer: &mut ReportWriter<'_>,
+        folder: &Path,
+        site: &LoadedScenario,
+        plan: &analysis::Plan,
+    ) -> Result<Option<String>, Failure> {
+        writer.add_scenario(site)?;
+        let summary = json::with_command(&plan.to_json(), &writer.command().line());
+        writer.add_text(SUMMARY_JSON_FILE, &summary)?;
+        writer.add(TARGETS_FILE, &|out| target_table::write(plan, out))?;
+        let Some(changes) = plan.changes() else { return Ok(None) };
+        let name = name_in_report(&self.file_name());
+        let path = folder.join(name);
+        writer.add_text(
+            name,
+            &proposed_file::marked(&site.changed_file(changes, &path)?, "plan", true),
+        )?;
+        Ok(Some(path.display().to_string()))
     }
 
     fn write_page(
         &self,
-        mut report: ReportWriter<'_>,
-        loaded: &LoadedScenario,
+        mut writer: ReportWriter<'_>,
+        site: &LoadedScenario,
         plan: &analysis::Plan,
     ) -> Result<(), Failure> {
-        let advice = &plan.advice;
-        let answer = match &plan.answer {
-            Answer::KeySearch(search) => search.page.as_ref(),
-            answer => Some(answer),
-        };
-        let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
-        let diagram = report.add_diagram(&loaded.scenario)?;
-        let source = ScenarioSource {
-            title: &loaded.scenario.title,
-            name: &name,
-            text: loaded.text(),
-            diagram,
-        };
         let input = PageInput {
             targets: self.targets.clone(),
-            choose: self
-                .choose
-                .first()
-                .filter(|_| matches!(answer, Some(Answer::Capacity(_))))
-                .cloned(),
+            choose: self.choose.first().filter(|_| plan.resource.is_some()).cloned(),
             vary: self.sliders.vary.clone(),
             ..PageInput::default()
         };
-        if let Some(page) = what_if::page(&self.file, loaded, input) {
-            report.add_text(page::WHAT_IF_FILE, &page)?;
+        if let Some(page) = what_if::page(&self.file, site, input) {
+            writer.add_text(page::WHAT_IF_FILE, &page)?;
         }
-        report.finish(&[], |(command, files)| match answer {
-            Some(Answer::Capacity(plan)) => capacity::html(plan, advice, &source, command, files),
-            Some(Answer::Designs(plan)) => designs::html(plan, advice, &source, command, files),
-            _ => unreachable!("the request asks for a page"),
-        })
+        let name = self.file_name();
+        let mut report = report(plan, plan.advice().map(|_| name_in_report(&name)));
+        let changes = plan.design.as_ref().map_or(&[][..], |shown| &shown.design.set);
+        plan_page::add_charts(&mut report, plan, &site.with_overrides(changes)?.scenario);
+        let charts: Vec<_> = report.charts().cloned().collect();
+        let title = if plan.site.title.is_empty() { &*name } else { &plan.site.title };
+        writer.finish(&charts, |(command, files)| plan_page::render(report, title, command, files))
     }
-}
-
-/// Starts a report in a folder without runs. All its files are checked now, because the folder of the runs changes first.
-fn start_report<'c>(
-    path: &Path,
-    command: &'c Command,
-    site: &LoadedScenario,
-) -> Result<ReportWriter<'c>, Failure> {
-    let names = [page::FILE, SUMMARY_JSON_FILE, TARGETS_FILE, &chart_file(SITE_CHART)];
-    let files = folder::start(path, &names)?;
-    folder::check_scenario_copy(path, site)?;
-    Ok(ReportWriter::new(files, command))
-}
-
-/// Adds the files that the folder of a plan has with or without a page.
-fn add_data(
-    writer: &mut ReportWriter<'_>,
-    site: &LoadedScenario,
-    plan: &analysis::Plan,
-) -> Result<(), Failure> {
-    writer.add_scenario(site)?;
-    let summary = json::with_command(&plan.render_json(), &writer.command().line());
-    writer.add_text(SUMMARY_JSON_FILE, &summary)?;
-    writer.add(TARGETS_FILE, &|out| plan.write_targets(out))
 }

@@ -7,7 +7,7 @@ use crate::cli::exit::{Failure, usage};
 use crate::cli::option_args;
 use crate::scenario::MAX_PRICE;
 use crate::sizing::results::capacity::Prices;
-use crate::sizing::results::designs::EquipmentPrices;
+use crate::sizing::results::design::EquipmentPrices;
 
 /// Explains the syntax of `--line-cost`.
 const PRICE_HINT: &str = "give a price and the simulated time that it pays for. With 22 working days a month, 25 a month is \

@@ -1,7 +1,6 @@
 //! An analytic cross-check of the simulated capacity, from inputs that a reader of the report can
 //! verify: the expected calls in the hour with the most erlangs, and their mean duration.
 
-pub(crate) mod comparison;
 mod ignored;
 mod load;
 mod target;
@@ -10,32 +9,35 @@ use self::ignored::ignored_effects;
 use self::load::{BusyHourLoad, Sharing, active_servers, mean_call, mean_turnaround_secs};
 use self::target::{ErlangTarget, is_about_incoming};
 use super::resource::SizedResource;
+use super::trial::Situation;
 use crate::base::statistics::erlang;
 use crate::record::metrics;
 use crate::scenario::{Arrivals, Direction, MetricClaim, Route, Scenario, Traffic};
-use crate::sizing::results::capacity::{FormulaEstimate, SituationKind, SituationResult};
+use crate::sizing::results::capacity::{Assessment, FormulaEstimate, SituationKind};
 
-/// Returns the analytic estimate for the target that limits the capacity or, if that target has no
-/// formula, for the first target that has one. Returns `None` if no formula applies, or if `result`
-/// is not that of the baseline situation (the scenario as written).
+/// Returns the analytic estimate for the `limiting_target` or, if that has no formula, for the first target that
+/// has one. `result` is that of the site in `situation`. No formula covers an outage, or the overflow between trunks.
 pub(super) fn analytic_estimate(
-    scenario: &Scenario,
+    situation: &Situation,
     resource: &SizedResource,
-    targets: &[MetricClaim],
-    result: &SituationResult,
+    result: &Assessment,
+    limiting_target: usize,
 ) -> Option<FormulaEstimate> {
-    if result.kind != SituationKind::Baseline {
+    let has_one_size = matches!(resource, SizedResource::Lines(_) | SizedResource::Channels(_));
+    if situation.kind != SituationKind::Baseline || !has_one_size {
         return None;
     }
+    let scenario = situation.scenario();
+    let targets = &situation.criteria.claims;
     if scenario.active_traffic().any(has_fixed_times) {
         // Traffic at fixed times has an estimate only if it is the sole source.
         let mut sources = scenario.active_traffic();
         let source = sources.next().filter(|_| sources.next().is_none())?;
-        return broadcast_estimate(scenario, source, resource, result);
+        return broadcast_estimate(scenario, source, resource, result, limiting_target);
     }
-    let measured = result.at_current_capacity.counts.answered_calls_per_fax();
+    let measured = result.counts.answered_calls_per_fax();
     let load = BusyHourLoad::new(scenario, resource, Sharing::of(scenario), Some(measured))?;
-    let mut claims = std::iter::once(&targets[result.limiting_target]).chain(targets);
+    let mut claims = std::iter::once(&targets[limiting_target]).chain(targets);
     let (name, required) = claims.find_map(|claim| {
         if metrics::voice_trunk(&claim.measure).is_some() {
             return channels_for_blocking(&load, resource, claim.limit);
@@ -91,19 +93,20 @@ fn broadcast_estimate(
     scenario: &Scenario,
     traffic: &Traffic,
     resource: &SizedResource,
-    baseline: &SituationResult,
+    baseline: &Assessment,
+    limiting_target: usize,
 ) -> Option<FormulaEstimate> {
     let direction = if is_incoming(traffic) { Direction::Incoming } else { Direction::Outgoing };
     let servers: Vec<_> =
         active_servers(scenario).filter(|&server| resource.is_used_by(scenario, server)).collect();
     let turnaround_seconds = mean_turnaround_secs(scenario, resource, direction, &servers);
-    let measured = baseline.at_current_capacity.counts.answered_calls_per_fax();
+    let measured = baseline.counts.answered_calls_per_fax();
     let (calls_per_fax, mean_call_secs) = mean_call(scenario, Some(measured));
     let calls = baseline.expected_faxes * calls_per_fax;
     let mean_call_secs = mean_call_secs + turnaround_seconds;
     let is_single_batch =
         matches!(&traffic.arrivals, Arrivals::At { instants, .. } if instants.len() == 1);
-    let target = &baseline.at_current_capacity.targets[baseline.limiting_target].target;
+    let target = &baseline.targets[limiting_target].target;
     if is_about_incoming(&target.metric) || !mean_call_secs.is_finite() {
         return None;
     }

@@ -2,9 +2,9 @@
 //! plain mean over many full runs with other seeds.
 
 use crate::analysis::experiment::run_source::{Extent, KeyedRun as _};
-use crate::sizing::capacity::CapacityRequest;
-use crate::sizing::capacity::tests::{build_request, solve};
+use crate::sizing::capacity::tests::{SizedSite, bounds, simulate};
 use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::results::capacity::PlanningInput;
 use crate::tests::size::{first_if_quick, quick_or_full};
 
 const INBOUND_TARGET: &str = "calls.incoming.answered.busiest_hour >= 99 %";
@@ -21,10 +21,11 @@ fn site(tables: &str) -> String {
 
 /// Returns the fraction of calls that fail the first target at `capacity` in its worst period, over many
 /// full runs.
-fn failing_fraction(request: &CapacityRequest, capacity: u32) -> f64 {
-    let situation = &request.situations[0];
-    let mut scenario = situation.scenario().clone();
-    request.resource.set_capacity(&mut scenario, capacity);
+fn failing_fraction(site: &SizedSite, capacity: u32) -> f64 {
+    let situation = &site.situation();
+    let design = site.candidates().axes[0].options(&capacity.to_string());
+    let scenario =
+        site.candidates().situations(&design, site.condition()).unwrap()[0].scenario().clone();
     let simulate =
         |seed| situation.run(0, &scenario, Extent::Full, seed).simulate(&mut || true).unwrap();
     let runs: Vec<_> = (1_001..=quick_or_full(1_020, 1_400)).map(simulate).collect();
@@ -44,13 +45,13 @@ fn failing_fraction(request: &CapacityRequest, capacity: u32) -> f64 {
 /// reference's own error. `target` allows 1 % of calls to fail.
 #[track_caller]
 fn assert_agrees_with_full_runs(text: &str, target: &str) {
-    let request = CapacityRequest {
-        limit: RunLimit::fixed(quick_or_full(40, 200)),
-        ..build_request(text, &[target], &[])
-    };
-    let needed = solve(&request).situations.remove(0).needed;
-    let [enough, too_few] = [needed.min_sufficient, needed.max_insufficient]
-        .map(|capacity| failing_fraction(&request, capacity.unwrap()));
+    let site = SizedSite::new(text, &[target], None);
+    let needed = site
+        .size(&mut site.judge(RunLimit::fixed(quick_or_full(40, 200)), &mut simulate))
+        .needed
+        .unwrap();
+    let [too_few, enough] =
+        bounds(&needed).map(|capacity| failing_fraction(&site, capacity.unwrap()));
     assert!(enough < 0.015 && too_few > 0.007, "{enough}, {too_few}, {needed:?}\n{text}");
 }
 
@@ -84,12 +85,11 @@ fn outbound_calls_of_a_backlog_count_in_the_fraction_of_all_calls() {
 #[ignore = "takes many seconds"]
 fn headroom_is_found_where_days_differ() {
     let text = site("day-variation = 0.3\n[servers.fax]\nlines = 14\n[clients.office]");
-    let request = build_request(&text, &[INBOUND_TARGET], &[]);
-    let plan = solve(&CapacityRequest {
-        limit: RunLimit::fixed(quick_or_full(40, 200)),
-        wants_headroom: true,
-        ..request
-    });
+    let site = SizedSite::new(&text, &[INBOUND_TARGET], None);
+    let mut source = simulate;
+    let mut judge = site.judge(RunLimit::fixed(quick_or_full(40, 200)), &mut source);
+    let row = site.size(&mut judge);
+    let headroom = judge.headroom(&row, &[PlanningInput::Faxes]).unwrap();
     // With twice the mean volume, Erlang B blocks 0.006 % of the calls on an average day.
-    assert!(plan.situations[0].headroom[0].met_at >= 2.0, "{plan:#?}");
+    assert!(headroom[0].met_at >= 2.0, "{headroom:#?}");
 }

@@ -1,30 +1,39 @@
 //! Checks how much a plan simulates, in faxes, so that the tests need no clock.
 
-use std::convert::Infallible;
+use std::cell::Cell;
 
-use crate::analysis::experiment::run_source::KeyedRun as _;
-use crate::sizing::capacity::tests::build_request;
-use crate::sizing::capacity::{CapacityRequest, RunSpec, plan_capacity};
+use super::{SizedSite, bounds, simulate};
+use crate::sizing::capacity::RunSpec;
 use crate::sizing::cases::evaluation::RunLimit;
-use crate::sizing::results::capacity::CapacityPlan;
+use crate::sizing::results::capacity::PlanningInput;
+use crate::sizing::results::plan::Row;
 
 /// Plans the site `text` as `faxsim plan` does. Returns the answer, and the faxes simulated up to
 /// the first verdict and in all, as multiples of one run.
-fn plan_with_cost(text: &str, targets: &[&str]) -> (CapacityPlan, [f64; 2]) {
-    let request = build_request(text, targets, &[]);
-    let scenario = request.situations[0].scenario();
+fn plan_with_cost(text: &str, targets: &[&str]) -> (Row, [f64; 2]) {
+    let site = SizedSite::new(text, targets, None);
+    let scenario = &site.loaded.scenario;
     let (limit, faxes_per_run) = (RunLimit::new(None, scenario), scenario.simulated_faxes());
-    let request = CapacityRequest { limit, wants_headroom: true, ..request };
-    let cost = std::cell::Cell::new(0.0);
-    let mut source = |_: &str, batch: &[RunSpec<'_>]| {
+    let cost = Cell::new(0.0);
+    let mut source = |purpose: &str, batch: &[RunSpec<'_>]| {
         let faxes: f64 = batch.iter().map(|run| run.scenario.simulated_faxes()).sum();
         cost.set(cost.get() + faxes / faxes_per_run);
-        Ok::<_, Infallible>(batch.iter().map(|run| run.measure(&mut || true).unwrap()).collect())
+        simulate(purpose, batch)
     };
-    let Ok(_) = request.situations[0].unmet_targets(limit, &mut source, "");
+    let mut judge = site.judge(limit, &mut source);
+    judge.assess(&[], &[site.condition()], "").unwrap();
     let verdict_cost = cost.replace(0.0);
-    let Ok(plan) = plan_capacity(&request, &mut source);
-    (plan, [verdict_cost, cost.get()])
+    let mut row = site.size(&mut judge);
+    row.headroom = judge
+        .headroom(&row, &[PlanningInput::Faxes, PlanningInput::Pages, PlanningInput::CallTime])
+        .unwrap();
+    (row, [verdict_cost, cost.get()])
+}
+
+/// Returns the fewest lines or channels that may be enough, and the fewest that are.
+fn range(row: &Row) -> [u32; 2] {
+    let [too_few, enough] = bounds(row.needed.as_ref().unwrap());
+    [too_few.unwrap() + 1, enough.unwrap()]
 }
 
 #[test]
@@ -34,8 +43,8 @@ fn three_server_site_is_planned_in_few_runs() {
         plan_with_cost(include_str!("../../../../benches/site.toml"), &[]);
     assert!(verdict <= 25.0 && total <= 150.0, "{verdict}, {total}");
     // Erlang B gives 19 channels, without the redials and the outbound queue.
-    let [fewest, enough] = plan.situations[0].needed.range().unwrap();
-    assert!(fewest >= 19 && enough <= 20 && plan.situations[0].headroom.len() == 2, "{plan:#?}");
+    let [fewest, enough] = range(&plan);
+    assert!(fewest >= 19 && enough <= 20 && plan.headroom.len() == 2, "{plan:#?}");
 }
 
 #[test]
@@ -49,6 +58,6 @@ fn large_site_is_planned_in_few_runs() {
     let (plan, [verdict, total]) = plan_with_cost(site, &targets);
     assert!(verdict <= 25.0 && total <= 100.0, "{verdict}, {total}");
     // Erlang B gives 127 channels.
-    let [fewest, enough] = plan.situations[0].needed.range().unwrap();
+    let [fewest, enough] = range(&plan);
     assert!(fewest <= 129 && enough >= 127 && enough - fewest <= 12, "{plan:#?}");
 }

@@ -19,12 +19,10 @@ use crate::analysis::experiment::run_source::{Measured, RunSource};
 use crate::base::ids::{Part, ServerId};
 use crate::base::ordering::StableSort as _;
 use crate::base::units::{Span, Time};
-use crate::record::events::Obstacle;
 use crate::record::metrics;
 use crate::record::run_row::RunRow;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::{FaultSchedule, Scenario};
-use crate::sizing::capacity::observer::Affected;
 use crate::sizing::capacity::{RunObservation, RunSpec};
 use crate::sizing::results::capacity::{Counter, Counters};
 
@@ -120,7 +118,6 @@ impl ErlangRuns {
         RunObservation {
             values: run.values(&spec.situation.criteria.probes),
             counts,
-            obstacles: in_scope.obstacles,
             in_use: vec![[carried; 2]; 24],
             longest_line_wait: Span::ZERO,
         }
@@ -139,7 +136,6 @@ struct Tally {
     calls: f64,
     blocked: f64,
     call_seconds: f64,
-    obstacles: Vec<(Affected, Obstacle, u32)>,
 }
 
 /// The calls that are offered to one group of servers.
@@ -205,7 +201,7 @@ impl Run<'_> {
         let mut random = ChaCha8Rng::seed_from_u64(self.seed);
         random.set_stream(period.from.as_nanos());
         for (servers, offer) in offers(self.scenario, period, down) {
-            let (capacity, obstacle) = capacity_of(self.scenario, &servers, down);
+            let capacity = capacity_of(self.scenario, &servers, down);
             let blocking = erlang_b(capacity, offer.call_seconds / period.length().as_secs_f64());
             let bursts = (offer.calls / BURST).clamp(1.0, MAX_BURSTS) as u32;
             // These tests are unoptimised, and one call for all numbers is much faster there.
@@ -221,9 +217,6 @@ impl Run<'_> {
             tally.calls += offer.calls;
             tally.blocked += blocked;
             tally.call_seconds += offer.call_seconds * (1.0 - blocked_fraction);
-            if blocked_bursts > 0 {
-                tally.obstacles.push((Affected::Call, obstacle, blocked.ceil() as u32));
-            }
         }
     }
 }
@@ -279,12 +272,8 @@ fn offers(scenario: &Scenario, period: Window, down: &[Part]) -> BTreeMap<Vec<Se
     offers
 }
 
-/// Returns the number of calls that `servers` can carry at once, and what stops a further one.
-fn capacity_of(scenario: &Scenario, servers: &[ServerId], down: &[Part]) -> (u32, Obstacle) {
-    if servers.is_empty() {
-        let has_survivor = !working_servers(all_servers(scenario), down).is_empty();
-        return (0, if has_survivor { Obstacle::NoFailover } else { Obstacle::Outage(down[0]) });
-    }
+/// Returns the number of calls that `servers` can carry at once.
+fn capacity_of(scenario: &Scenario, servers: &[ServerId], down: &[Part]) -> u32 {
     let lines = servers.iter().map(|server| scenario.servers[server.index()].lines).sum();
     let mut trunks: Vec<_> =
         servers.iter().flat_map(|&server| scenario.trunks_of(server)).collect();
@@ -292,13 +281,7 @@ fn capacity_of(scenario: &Scenario, servers: &[ServerId], down: &[Part]) -> (u32
     trunks.dedup();
     let working = trunks.iter().filter(|&&trunk| !down.contains(&Part::Trunk(trunk)));
     let channels = working.map(|trunk| scenario.trunks[trunk.index()].channels).sum();
-    if trunks.is_empty() || lines < channels {
-        (lines, Obstacle::Lines(None))
-    } else if channels == 0 {
-        (0, Obstacle::Outage(Part::Trunk(trunks[0])))
-    } else {
-        (channels, Obstacle::Channels(None))
-    }
+    if trunks.is_empty() { lines } else { u32::min(lines, channels) }
 }
 
 /// The values are from the usual tables of Erlang B.

@@ -3,57 +3,89 @@
 mod backlog;
 mod cost;
 pub(crate) mod erlang;
-mod properties;
-
-use std::convert::Infallible;
 
 use self::erlang::ErlangRuns;
+use super::candidates::{CandidateError, Candidates};
 use super::resource::SizedResource;
-use super::*;
-use crate::analysis::experiment::run_source::KeyedRun as _;
-use crate::scenario::{Overrides, parse};
+use super::{PlanJudge, PlanRuns, RunObservation, RunSpec, SearchAxis, Situation};
+use crate::analysis::experiment::run_source::{KeyedRun as _, Measured};
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::{LoadedScenario, Overrides, parse};
 use crate::sizing::cases::Requirements;
+use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::results::plan::{Condition, Needed, Row};
 
-/// Plans capacity for the scenario `text`, in the baseline and in `extra_situations`. If
-/// `targets` is empty, the default targets apply.
-pub(crate) fn answer_for(text: &str, targets: &[&str], extra_situations: &[&str]) -> CapacityPlan {
-    solve(&build_request(text, targets, extra_situations))
+/// A site whose lines or channels are sized in one row: that of its situation if it has one, or else as it is written.
+pub(crate) struct SizedSite {
+    loaded: LoadedScenario,
+    resource: SizedResource,
+    axis: Option<SearchAxis>,
+    targets: Vec<String>,
+    situation: Option<String>,
 }
 
-/// Builds the request that `answer_for` solves, with at most 15 runs for each capacity.
-pub(crate) fn build_request(
-    text: &str,
-    targets: &[&str],
-    extra_situations: &[&str],
-) -> CapacityRequest {
-    let loaded = parse("office.toml", text, &Overrides::default()).unwrap();
-    let baseline = &loaded.scenario;
-    let owned = |texts: &[&str]| texts.iter().map(ToString::to_string).collect::<Vec<_>>();
-    let (targets, situations) = (&owned(targets), &owned(extra_situations));
-    let requirements = Requirements { targets, situations, ..Requirements::default() };
-    let mut situations = requirements.situations(&loaded).unwrap();
-    // Leave out the outages at other peaks.
-    situations.truncate(1 + extra_situations.len());
-    let resource = SizedResource::from_scenario(baseline);
-    let mut request =
-        CapacityRequest::new(&loaded, resource, situations, RunLimit::fixed(15)).unwrap();
-    (request.wants_curves, request.wants_headroom) = (false, false);
-    request.sizes_remedies = false;
-    request
+impl SizedSite {
+    /// If `targets` is empty, the default targets apply.
+    pub(crate) fn new(text: &str, targets: &[&str], situation: Option<&str>) -> Self {
+        let loaded = parse("office.toml", text, &Overrides::default()).unwrap();
+        let resource = SizedResource::from_scenario(&loaded.scenario);
+        let axis = SearchAxis::of_resource(&loaded, &resource, 1.0);
+        let targets = targets.iter().map(ToString::to_string).collect();
+        Self { loaded, resource, axis, targets, situation: situation.map(str::to_owned) }
+    }
+
+    pub(crate) fn candidates(&self) -> Candidates<'_> {
+        let requirements = Requirements {
+            targets: &self.targets,
+            situations: self.situation.as_slice(),
+            work_peaks: &[],
+        };
+        Candidates {
+            loaded: &self.loaded,
+            axes: self.axis.as_slice(),
+            requirements,
+            resource: Some(&self.resource),
+        }
+    }
+
+    const fn condition(&self) -> Condition {
+        if self.situation.is_some() { Condition::Also(0) } else { Condition::AsWritten }
+    }
+
+    /// Returns the first situation of the row, at the present size.
+    pub(crate) fn situation(&self) -> Situation {
+        self.candidates().situations(&[], self.condition()).unwrap().remove(0)
+    }
+
+    pub(crate) fn judge<'r>(
+        &self,
+        limit: RunLimit,
+        source: PlanRuns<'r, CandidateError>,
+    ) -> PlanJudge<'_, 'r, CandidateError> {
+        PlanJudge::new(self.candidates(), limit, source)
+    }
+
+    /// Judges the present size and finds the needed one.
+    pub(crate) fn size(&self, judge: &mut PlanJudge<'_, '_, CandidateError>) -> Row {
+        let mut row = Row::new(self.condition());
+        row.now = judge.assess(&[], &[row.condition], "").unwrap().pop();
+        judge.size_row(&mut row, &mut Vec::new()).unwrap();
+        row
+    }
 }
 
-/// Plans capacity for `request`, executing all runs on the current thread.
-pub(crate) fn solve(request: &CapacityRequest) -> CapacityPlan {
-    let mut source = |_: &str, batch: &[RunSpec<'_>]| {
-        let observations = batch.iter().map(|run| run.measure(&mut || true).unwrap());
-        Ok::<_, Infallible>(observations.collect())
-    };
-    plan_capacity(request, &mut source).unwrap()
+/// Makes `runs` on the current thread.
+#[expect(clippy::unnecessary_wraps, reason = "this is a source of runs")]
+pub(crate) fn simulate(
+    _: &str,
+    runs: &[RunSpec<'_>],
+) -> Result<Vec<Measured<RunObservation>>, CandidateError> {
+    Ok(runs.iter().map(|run| run.measure(&mut || true).unwrap()).collect())
 }
 
-/// Like [`solve`], but Erlang's formula answers the runs.
-pub(crate) fn solve_by_formula(request: &CapacityRequest) -> CapacityPlan {
-    plan_capacity::<Infallible>(request, &mut &ErlangRuns::new(0)).unwrap()
+/// Returns the largest size that is too small, and the smallest that is enough.
+pub(crate) fn bounds(needed: &Needed) -> [Option<u32>; 2] {
+    [&needed.too_small, &needed.enough].map(|size| size.as_ref().map(|size| size.parse().unwrap()))
 }
 
 /// Returns a one-hour scenario with one server, `fax`, that has `lines` lines. Inbound calls of
@@ -77,8 +109,8 @@ fn only_identical_outages_share_their_runs() {
         ("faults = [{ part = 'fax2', at = '1 h' }]", "calls.busy <= 2 %", 3),
         (load_balancer, "calls.busy <= 2 %", 3),
     ] {
-        let request = build_request(&format!("{site}{difference}"), &[target], &["server down"]);
-        assert_eq!(request.situations[1].cases.len(), cases, "{difference}, {target}");
+        let sized = SizedSite::new(&format!("{site}{difference}"), &[target], Some("server down"));
+        assert_eq!(sized.situation().cases.len(), cases, "{difference}, {target}");
     }
 }
 
@@ -87,14 +119,18 @@ fn required_lines_match_the_erlang_b_table() {
     // 180 calls an hour of three minutes each are 9 erlangs, which need 15 lines for 2 %
     // blocking.
     let site = inbound_scenario(20, "180 /h", "redials = 0");
-    let answer = solve_by_formula(&build_request(&site, &["calls.busy <= 2 %"], &[]));
-    let formula = answer.formula.unwrap();
+    let site = SizedSite::new(&site, &["calls.busy <= 2 %"], None);
+    let mut source = &ErlangRuns::new(0);
+    let mut judge = site.judge(RunLimit::fixed(15), &mut source);
+    let Row { condition, now: Some(now), needed: Some(needed), .. } = site.size(&mut judge) else {
+        panic!("the row is sized")
+    };
+    let formula = judge.formula(condition, &now, None).unwrap().unwrap();
     assert_eq!((formula.name, formula.required), ("Erlang B", 15));
     assert!((formula.erlangs() - 9.0).abs() < 1e-9, "{}", formula.erlangs());
-    let required = &answer.situations[0].needed;
     assert!(
-        required.min_sufficient == Some(15) || required.undecided.contains(&15),
-        "{required:?}"
+        bounds(&needed)[1] == Some(15) || needed.undecided.contains(&"15".to_owned()),
+        "{needed:?}"
     );
-    assert_eq!(answer.situations[0].at_current_capacity.verdict, TargetVerdict::Yes);
+    assert_eq!(now.verdict, TargetVerdict::Yes);
 }

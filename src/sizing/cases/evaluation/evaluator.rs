@@ -9,7 +9,7 @@ use crate::record::outage_means::Censoring;
 use crate::record::run_row::RunRow;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
-use crate::sizing::cases::criteria::{Criteria, TargetCheck};
+use crate::sizing::cases::criteria::Criteria;
 use crate::sizing::cases::excerpts::CorrectedEstimate;
 use crate::sizing::results::capacity::{FailedParts, ServiceTarget, TargetResult};
 
@@ -124,7 +124,7 @@ impl<'c, R: AsRef<RunRow>> Evaluator<'c, R> {
     }
 
     /// Takes one step of [`Self::decide_early`]: gives `count` runs to each case that is still undecided.
-    pub(crate) fn judge_early<E>(&mut self, count: u32, runs: Runs<'_, R, E>) -> Result<(), E> {
+    fn judge_early<E>(&mut self, count: u32, runs: Runs<'_, R, E>) -> Result<(), E> {
         let is_first_step = self.runs.iter().all(Vec::is_empty);
         let mut cases = self.cases();
         cases.retain(|&case| {
@@ -139,46 +139,6 @@ impl<'c, R: AsRef<RunRow>> Evaluator<'c, R> {
             self.update_verdicts();
         }
         Ok(())
-    }
-
-    /// Ends the steps of [`Self::judge_early`]. An undecided check counts as met if it has the `required` slack.
-    pub(crate) fn accept_slack(&mut self, required: f64) {
-        self.update_verdicts();
-        self.skip_quiet_checks();
-        for case in self.cases() {
-            for check in 0..self.criteria.checks.len() {
-                if self.verdicts[case][check] == TargetVerdict::Undecided
-                    && !self.evidence(case, check).lacks_slack(required)
-                {
-                    self.verdicts[case][check] = TargetVerdict::Yes;
-                }
-            }
-        }
-    }
-
-    /// Returns the checks that are worth further runs in a search that accepts an undecided value with the
-    /// `required` slack. There are none once a check is missed, or clearly lacks that slack.
-    pub(crate) fn doubtful_checks(&self, required: f64) -> Vec<TargetCheck> {
-        if self.verdict() == TargetVerdict::No {
-            return Vec::new();
-        }
-        let mut is_doubtful = vec![false; self.criteria.checks.len()];
-        for case in self.cases() {
-            for (check, verdict) in self.verdicts[case].iter().enumerate() {
-                if *verdict != TargetVerdict::Undecided {
-                    continue;
-                }
-                let evidence = self.evidence(case, check);
-                let lacks_slack = evidence.lacks_slack(required) && !evidence.is_only_noise();
-                let has_enough_runs = evidence.runs >= self.judge.first_checkpoint() as usize;
-                if lacks_slack && has_enough_runs && !evidence.may_reach(required) {
-                    return Vec::new();
-                }
-                is_doubtful[check] |= lacks_slack || self.judge.wants_runs(&evidence);
-            }
-        }
-        let checks = self.criteria.checks.iter().zip(is_doubtful);
-        checks.filter(|(_, is_doubtful)| *is_doubtful).map(|(check, _)| check.clone()).collect()
     }
 
     /// Leaves out the checks that show [only noise](Evidence::is_only_noise), for a search whose result other
@@ -260,11 +220,35 @@ impl<'c, R: AsRef<RunRow>> Evaluator<'c, R> {
         &mut self,
         (source, purpose): Runs<'_, R, E>,
     ) -> Result<TargetVerdict, E> {
+        self.decide_within(u32::MAX, (source, purpose))
+    }
+
+    /// Returns the full runs that [`Self::decide`] would add to bring the open cases to `count`.
+    pub(crate) fn missing_runs(&self, count: u32) -> Vec<CaseRun> {
+        let mut missing = Vec::new();
+        for case in self.cases().into_iter().filter(|&case| self.open_checks(case).next().is_some())
+        {
+            let replications = self.runs[case].len() as u32 + 1..=count;
+            missing.extend(replications.map(|replication| CaseRun {
+                case,
+                replication,
+                extent: self.extent,
+            }));
+        }
+        missing
+    }
+
+    /// Like [`Self::decide`], but pauses after `most` full runs, so that several designs can take turns.
+    pub(crate) fn decide_within<E>(
+        &mut self,
+        most: u32,
+        (source, purpose): Runs<'_, R, E>,
+    ) -> Result<TargetVerdict, E> {
         let judge = self.judge;
         if self.runs.iter().all(|runs| runs.len() >= judge.first_checkpoint() as usize) {
             self.update_verdicts();
         }
-        for count in judge.checkpoints() {
+        for count in judge.checkpoints().take_while(|&count| count <= most) {
             let mut cases = self.cases();
             // Reports describe the runs even of a case whose checks are all skipped.
             cases.retain(|&case| {
@@ -447,21 +431,10 @@ impl<'c, R: AsRef<RunRow>> Evaluator<'c, R> {
         TargetVerdict::worst(verdicts).unwrap_or(TargetVerdict::Undecided)
     }
 
-    /// Returns the index of a missed target, if there is one.
-    pub(crate) fn missed_target(&self) -> Option<usize> {
-        for verdicts in &self.verdicts {
-            if let Some(check) = verdicts.iter().position(|verdict| *verdict == TargetVerdict::No) {
-                return Some(self.criteria.checks[check].target);
-            }
-        }
-        self.excerpts.as_ref()?.missed_target()
-    }
-
-    /// Returns the value of `target` in its worst case and window.
-    pub(crate) fn worst_value(&self, target: usize) -> Option<f64> {
-        let (case, check) = self.worst_for_target(target)?;
-        let percentile = self.criteria.percentile(&self.criteria.checks[check], &self.runs[case]);
-        percentile.map(|pooled| pooled.value()).or(self.evidence(case, check).estimate.value())
+    /// Returns the evaluator that has the runs so far: this one, or else that of the excerpts.
+    pub(crate) fn with_runs(&self) -> &Self {
+        let has_full_runs = self.runs.iter().any(|runs| !runs.is_empty());
+        self.excerpts.as_deref().filter(|_| !has_full_runs).unwrap_or(self)
     }
 
     /// Returns the result of each target in its worst case and window. `failed_parts` names the
@@ -532,7 +505,7 @@ impl<'c, R: AsRef<RunRow>> Evaluator<'c, R> {
     }
 
     /// Returns the `(case, check)` with the worst result for `target`, if it has any checks.
-    pub(crate) fn worst_for_target(&self, target: usize) -> Option<(usize, usize)> {
+    fn worst_for_target(&self, target: usize) -> Option<(usize, usize)> {
         self.worst(&mut self.pairs_of(target))
     }
 

@@ -40,9 +40,6 @@ const MAX_ROUGH_FAMILY: usize = 4;
 /// standard deviations to decide it. That happens in under 7 % of cases.
 const FUTILITY_DEVIATIONS: f64 = 1.5;
 
-/// A search allows for this many standard errors in the slack of a value.
-const SLACK_DEVIATIONS: f64 = 1.5;
-
 /// A value is near its limit if they differ by less than this part of what the limit allows.
 const NEAR: f64 = 0.2;
 
@@ -178,23 +175,6 @@ impl Evidence<'_> {
     /// Returns whether all runs have the same value, which is beyond the limit.
     pub(super) fn is_constant_miss(&self) -> bool {
         self.slack() < 0.0 && self.estimate.moments.variance() == Some(0.0)
-    }
-
-    /// Returns the amount by which chance may well have changed the slack.
-    fn slack_error(&self) -> Option<f64> {
-        let error = self.tested_excess().standard_error()?;
-        Some(SLACK_DEVIATIONS * error / allowance(self.claim).max(1e-6))
-    }
-
-    /// Returns whether the value has less than the `required` slack, or less than chance explains.
-    pub(super) fn lacks_slack(&self, required: f64) -> bool {
-        self.estimate.value().is_some()
-            && self.slack() < self.slack_error().unwrap_or(0.0).clamp(required, PLAIN_SLACK)
-    }
-
-    /// Returns whether further runs may well raise the slack to the `required` one.
-    pub(super) fn may_reach(&self, required: f64) -> bool {
-        self.slack_error().is_none_or(|error| self.slack() + error >= required)
     }
 
     /// Returns the distance from the limit on the passing side, relative to what the target allows,

@@ -1,9 +1,10 @@
 //! The loop of the design search for `faxsim plan`, which adds no parts. It finds free settings, and the
-//! sizes of parts that differ. The situations of the plan take the place of failures.
+//! sizes of parts that differ. The rows of the plan take the place of failures.
 
 mod purchase;
 
 use std::rc::Rc;
+use std::slice;
 
 use super::actions::{self, Action, without};
 use super::candidate::{Candidate, Site, SizeGroup, Structure, sized_parts};
@@ -12,21 +13,25 @@ use super::sizer::{Fit, Sizer, by_kind};
 use super::{price_list, reservations, sizing};
 use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
+use crate::scenario::equipment::PartSize;
 use crate::scenario::{LoadedScenario, ScenarioError};
 use crate::sizing::results::capacity::TargetResult;
-use crate::sizing::results::plan_advice::SettingAdvice;
-use crate::sizing::results::proposal::{Change, Item, PriceList};
+use crate::sizing::results::design::Design;
+use crate::sizing::results::proposal::{Change, ChangeKind, Item, PriceList};
 
-/// Judges changed sites in the situations of a plan.
+/// Judges changed sites in the rows of a plan. A design is a list of `--set` options.
 pub(crate) trait DesignJudge {
     type Error: From<ScenarioError>;
 
     /// Returns a target that `design` cannot be expected to meet, mostly from short runs.
-    fn screen(&mut self, design: &LoadedScenario) -> Result<Option<TargetResult>, Self::Error>;
+    fn screen(&mut self, design: &[String]) -> Result<Option<TargetResult>, Self::Error>;
 
-    /// Returns the verdict of `faxsim plan` on `design`. Returns `None` if that contradicts the screening,
-    /// which is stricter from then on.
-    fn confirm(&mut self, design: &LoadedScenario) -> Result<Option<TargetVerdict>, Self::Error>;
+    /// Returns whether full runs show that `design` meets all targets. After a miss, the screening is stricter.
+    fn confirm(&mut self, design: &[String]) -> Result<bool, Self::Error>;
+
+    /// Returns whether `design` clearly leaves more faxes undelivered than the site as it is: on an ordinary day,
+    /// or if an outage of the plan happens at another time.
+    fn is_harmful(&mut self, design: &[String]) -> Result<bool, Self::Error>;
 
     /// Returns whether the search must end with the first design that is enough.
     fn is_budget_spent(&self) -> bool;
@@ -68,7 +73,13 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         let (_, edits) = actions::apply(&loaded, &sorted(actions::free_actions(scenario)));
         Self {
             prices: price_list(&loaded.scenario.design),
-            site: Site { loaded, set: Vec::new(), chosen_parts: Vec::new(), least_new_size: 1 },
+            site: Site {
+                loaded,
+                set: Vec::new(),
+                chosen_parts: Vec::new(),
+                least_new_size: 1,
+                keeps_equal_sizes: true,
+            },
             judge,
             ample_size,
             free_actions: edits.into_iter().map(|(action, _)| action).collect(),
@@ -83,18 +94,22 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         });
     }
 
-    /// Returns settings with which the site meets its targets at its present size.
-    pub(crate) fn free_settings(&mut self) -> Result<Option<SettingAdvice>, J::Error> {
+    /// Returns settings and wiring with which the site meets its targets at its present size.
+    pub(crate) fn free_changes(&mut self) -> Result<Option<Design>, J::Error> {
         let mut attempts = vec![self.plain_settings(), self.free_actions.clone()];
         attempts.dedup();
+        let mut rejected = Vec::new();
         for settings in &attempts {
             while let Some(passing) = self.first_passing(settings)? {
                 let design = self.without_needless_settings(passing)?;
-                match self.judge.confirm(&self.load(&design)?)? {
-                    Some(TargetVerdict::Yes) => return self.advice(&design),
-                    Some(_) => break,
-                    None => {}
+                let set = options(&design);
+                if rejected.contains(&set) {
+                    break;
                 }
+                if self.is_advisable(&design)? {
+                    return self.describe(&design).map(Some);
+                }
+                rejected.push(set);
             }
         }
         Ok(None)
@@ -103,30 +118,38 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
     /// Returns the options that enlarge the site until it meets its targets, or until more does not help.
     pub(crate) fn larger_sizes(&mut self) -> Result<Vec<String>, J::Error> {
         let structure = Structure::new(&self.site, Vec::new());
-        self.confirmed_sizes(&structure, &structure.groups)
+        let SizedDesign { design, outlook } = self.size(&structure, &structure.groups)?;
+        if outlook == Outlook::Promising {
+            for margin in [0].into_iter().chain(Candidate::MARGINS) {
+                let set = options(&design.with_margin(&self.site, margin));
+                if self.judge.confirm(&set)? {
+                    return Ok(set);
+                }
+            }
+        }
+        Ok(options(&design))
     }
 
-    /// Returns the options that leave a sufficient site with as few of `item` as were found to be enough.
-    pub(crate) fn smaller_sizes(&mut self, item: Item) -> Result<Vec<String>, J::Error> {
+    /// Returns the options that leave a sufficient site with as few channels, or else lines, as were found to be enough.
+    pub(crate) fn smaller_sizes(&mut self) -> Result<Vec<String>, J::Error> {
+        let item =
+            if self.site.loaded.scenario.trunks.is_empty() { Item::Line } else { Item::Channel };
         let structure = Structure::new(&self.site, Vec::new());
         let own = structure.groups.iter().filter(|group| group.item == item);
         let groups: Vec<_> = own.map(|group| self.without_floor(group)).collect();
-        self.confirmed_sizes(&structure, &groups)
-    }
-
-    fn confirmed_sizes(
-        &mut self,
-        structure: &Rc<Structure>,
-        groups: &[SizeGroup],
-    ) -> Result<Vec<String>, J::Error> {
-        loop {
-            let SizedDesign { design, outlook } = self.size(structure, groups)?;
-            // A stricter screening can only improve on sizes that have passed.
-            if outlook != Outlook::Promising || self.judge.confirm(&self.load(&design)?)?.is_some()
-            {
-                return Ok(options(&design));
+        let mut design = self.shrink(Candidate::new(&structure, 0), &groups, None)?;
+        while !options(&design).is_empty() && !self.judge.confirm(&options(&design))? {
+            for group in &groups {
+                let size = (design.size_of(group) + 1).min(group.owned);
+                design = design.resized(slice::from_ref(group), size);
             }
         }
+        Ok(options(&design))
+    }
+
+    fn is_advisable(&mut self, design: &Candidate) -> Result<bool, J::Error> {
+        let set = options(design);
+        Ok(!self.judge.is_harmful(&set)? && self.judge.confirm(&set)?)
     }
 
     /// Returns the least sizes of `groups` that pass the screening. If even ample ones leave a target near its
@@ -138,12 +161,8 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         groups: &[SizeGroup],
     ) -> Result<SizedDesign, J::Error> {
         let present = Candidate::new(structure, 0);
-        if groups.iter().any(|group| group.least < group.owned) {
-            let design = self.shrink(present, groups, None)?;
-            return Ok(SizedDesign { design, outlook: Outlook::Promising });
-        }
         let grown = self.grow(&present, groups, None)?;
-        match self.judge.screen(&self.load(&grown)?)? {
+        match self.judge.screen(&options(&grown))? {
             None => {
                 let design = self.shrink(grown, groups, None)?;
                 Ok(SizedDesign { design, outlook: Outlook::Promising })
@@ -259,7 +278,7 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         let mut count = first.min(largest.saturating_sub(1));
         while !counts.is_empty() {
             let candidate = self.candidate([others, &self.free_reservations(item, count)].concat());
-            match self.judge.screen(&self.load(&candidate)?)? {
+            match self.judge.screen(&options(&candidate))? {
                 None => return Ok(Some(candidate)),
                 Some(miss)
                     if reservations::is_too_small(item, &miss, &self.site.loaded.scenario) =>
@@ -307,10 +326,6 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         Candidate::new(&Structure::new(&self.site, actions), 0)
     }
 
-    fn load(&self, candidate: &Candidate) -> Result<LoadedScenario, ScenarioError> {
-        self.site.loaded.with_overrides(&options(candidate))
-    }
-
     fn fit(&mut self, candidate: &Candidate) -> Result<Fit, J::Error> {
         self.fit_with_slack(candidate, None)
     }
@@ -321,7 +336,7 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         candidate: &Candidate,
         least_slack: Option<f64>,
     ) -> Result<Fit, J::Error> {
-        Ok(match self.judge.screen(&self.load(candidate)?)? {
+        Ok(match self.judge.screen(&options(candidate))? {
             None => Fit::Enough,
             Some(miss) if least_slack.is_some_and(|least| miss.slack >= least) => Fit::Enough,
             Some(miss) if miss.is_of_voice() => Fit::BlocksVoice,
@@ -329,21 +344,39 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         })
     }
 
-    /// Describes `design`, unless it has no setting.
-    fn advice(&self, design: &Candidate) -> Result<Option<SettingAdvice>, J::Error> {
-        let new_site = self.load(design)?;
+    fn describe(&self, design: &Candidate) -> Result<Design, J::Error> {
+        let site = &self.site.loaded;
+        let set = options(design);
+        let new_site = site.with_overrides(&set)?;
         let mut changes = Vec::new();
         for (_, edit) in &design.structure.edits {
-            let keys = changed_keys(&edit.set, &self.site.loaded, &new_site);
-            changes.push(Change { kind: edit.kind.clone(), keys, cost: 0.0, reason: None });
+            let keys = changed_keys(&edit.set, site, &new_site);
+            changes.push(Change { keys, ..Change::without_reason(edit.kind.clone()) });
         }
-        let purchases = new_site.scenario.sizes_that_differ(&self.site.loaded.scenario);
-        Ok((!changes.is_empty()).then(|| SettingAdvice {
-            changes,
-            purchases,
-            set: options(design),
-        }))
+        let resized = new_site.scenario.sizes_that_differ(&site.scenario);
+        changes.extend(resizing_changes(&site.scenario.part_sizes(), &resized));
+        Ok(Design { changes, set })
     }
+}
+
+/// Returns the changes that give some of the `present` parts the sizes in `resized`. Parts that are alike share one.
+pub(crate) fn resizing_changes(present: &[PartSize], resized: &[PartSize]) -> Vec<Change> {
+    let mut groups: Vec<((Item, u32, u32), Vec<String>)> = Vec::new();
+    for PartSize { name, key, size } in resized {
+        let item = if *key == "lines" { Item::Line } else { Item::Channel };
+        let from = present.iter().find(|part| part.name == *name).map_or(0, |part| part.size);
+        match groups.iter_mut().find(|(sizes, _)| *sizes == (item, from, *size)) {
+            Some((_, parts)) => parts.push(name.clone()),
+            None => groups.push(((item, from, *size), vec![name.clone()])),
+        }
+    }
+    let kinds = groups.into_iter().map(|((item, from, to), parts)| ChangeKind::Capacity {
+        item,
+        parts,
+        from,
+        to,
+    });
+    kinds.map(Change::without_reason).collect()
 }
 
 fn sorted(mut actions: Vec<Action>) -> Vec<Action> {

@@ -1,43 +1,43 @@
-//! Finds settings against backlogs, together with the lines or channels that they need.
+//! Finds settings and a shared number, together with the lines or channels that they need.
 
-use std::rc::Rc;
 use std::slice;
 
 use super::{DesignJudge, Outlook, PlanDesigner, options};
 use crate::base::ordering::StableSort as _;
-use crate::record::sizing::TargetVerdict;
 use crate::sizing::capacity::search::Search;
 use crate::sizing::design::actions::Action;
 use crate::sizing::design::candidate::{Candidate, SizeGroup, Structure};
 use crate::sizing::design::reservations;
 use crate::sizing::design::sizer::Fit;
-use crate::sizing::results::plan_advice::SettingAdvice;
+use crate::sizing::results::design::Design;
 use crate::sizing::results::proposal::ChangeKind;
-
-/// The lines or channels that are added in turn to the safest design, if full runs do not confirm it.
-const MARGINS: [u32; 3] = [1, 2, 4];
 
 impl<J: DesignJudge> PlanDesigner<'_, J> {
     /// Returns the cheapest settings and purchases that full runs confirm, unless the settings are needless.
-    pub(crate) fn settings_with_purchase(&mut self) -> Result<Option<SettingAdvice>, J::Error> {
+    pub(crate) fn free_changes_with_purchase(&mut self) -> Result<Option<Design>, J::Error> {
         let designs = self.sized_alternatives()?;
         let Some(cheapest) = designs.first() else { return Ok(None) };
         let trimmed = self.with_smaller_reservations(cheapest)?;
         let simplest = self.without_needless_settings(trimmed)?;
+        if simplest.structure.edits.is_empty() {
+            return Ok(None);
+        }
         // Short runs overlook the few callers of a quiet hour, and the least sizes that pass are near a limit.
         let safest = designs.iter().rev().max_by_key(|design| reservation_count(design));
         let safest = safest.unwrap_or(cheapest);
         let mut attempts = vec![simplest.clone()];
         if reservation_count(&simplest) >= reservation_count(safest) {
-            attempts.push(self.with_margin(&simplest, MARGINS[0]));
+            attempts
+                .extend(Candidate::MARGINS.map(|margin| simplest.with_margin(&self.site, margin)));
         } else {
             attempts.push(safest.clone());
+            attempts
+                .extend(Candidate::MARGINS.map(|margin| safest.with_margin(&self.site, margin)));
         }
-        attempts.extend(MARGINS.map(|margin| self.with_margin(safest, margin)));
         attempts.dedup_by_key(|design| options(design));
         for design in attempts {
-            if self.final_verdict(&design)? == TargetVerdict::Yes {
-                return self.advice(&design);
+            if self.is_advisable(&design)? {
+                return self.describe(&design).map(Some);
             }
             if self.judge.is_budget_spent() {
                 break;
@@ -48,7 +48,10 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
 
     /// Sizes the site with each kind of reservation. Returns the designs that may be enough, the cheapest first.
     fn sized_alternatives(&mut self) -> Result<Vec<Candidate>, J::Error> {
-        let settings = self.plain_settings();
+        let mut settings = self.plain_settings();
+        settings.extend(
+            self.free_actions.iter().find(|action| **action == Action::SharedNumber).cloned(),
+        );
         let mut designs = Vec::new();
         for reservation in reservations::alternatives(&self.site.loaded.scenario) {
             let structure = Structure::new(&self.site, [&settings[..], &reservation].concat());
@@ -58,9 +61,9 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
             }
         }
         self.sort_by_cost(&mut designs);
-        if settings.iter().any(|action| matches!(action, Action::LowerPriority(..))) {
+        if !settings.is_empty() {
             let structure = Structure::new(&self.site, settings);
-            // Priorities alone can be cheaper only if they pass with the sizes of the best design.
+            // The other settings alone can be cheaper only if they pass with the sizes of the best design.
             let may_be_cheaper = match designs.first() {
                 Some(best) => self.fit(&best.with_structure(&structure))? == Fit::Enough,
                 None => true,
@@ -85,10 +88,10 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
     fn with_larger_reservations(&mut self, design: Candidate) -> Result<Candidate, J::Error> {
         let mut current = design;
         while !self.judge.is_budget_spent() {
-            let structure = self.raise_reservations(&current, 1);
+            let structure = current.with_raised_reservations(&self.site, 1);
             let mut smaller = current.with_structure(&structure);
             for group in &structure.groups {
-                if reserved_on(&smaller, group) > 0 {
+                if smaller.reserved_on(group) > 0 {
                     let size = group.below(smaller.size_of(group));
                     smaller = smaller.resized(slice::from_ref(group), size);
                 }
@@ -109,7 +112,7 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
         let mut current = design.clone();
         for group in design.structure.groups.iter().filter(|group| group.listed.is_empty()) {
             let bought = current.size_of(group) - group.owned;
-            let most = bought.min(reserved_on(&current, group));
+            let most = bought.min(current.reserved_on(group));
             let mut is_enough = |kept: usize| {
                 if self.judge.is_budget_spent() {
                     return Ok(false);
@@ -144,49 +147,6 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
             .with_structure(&Structure::new(&self.site, actions))
             .resized(&[shrinkable], design.size_of(group) - cut)
     }
-
-    /// Returns `design` with `margin` more lines or channels on each part, and as many more in each reservation.
-    fn with_margin(&self, design: &Candidate, margin: u32) -> Candidate {
-        let mut grown = design.clone();
-        for group in &design.structure.groups {
-            grown = grown.resized(slice::from_ref(group), design.size_of(group) + margin);
-        }
-        grown.with_structure(&self.raise_reservations(design, margin))
-    }
-
-    /// Returns the structure of `design` with `step` more lines or channels in each reservation.
-    fn raise_reservations(&self, design: &Candidate, step: u32) -> Rc<Structure> {
-        let mut actions = design.structure.applied();
-        for action in &mut actions {
-            if let Action::Reserve(_, count) | Action::ReserveOn(_, count, _) = action {
-                *count += step;
-            }
-        }
-        Structure::new(&self.site, actions)
-    }
-
-    /// Returns the verdict of full runs on `design`, even if that contradicts the screening.
-    fn final_verdict(&mut self, design: &Candidate) -> Result<TargetVerdict, J::Error> {
-        let loaded = self.load(design)?;
-        loop {
-            if let Some(verdict) = self.judge.confirm(&loaded)? {
-                return Ok(verdict);
-            }
-        }
-    }
-}
-
-/// Returns the lines or channels that `design` newly reserves on the parts of `group`.
-fn reserved_on(design: &Candidate, group: &SizeGroup) -> u32 {
-    for (_, edit) in &design.structure.edits {
-        if let ChangeKind::Reserved { item, parts, count } = &edit.kind
-            && *item == group.item
-            && parts.contains(&group.parts[0])
-        {
-            return *count;
-        }
-    }
-    0
 }
 
 /// Returns whether `design` reserves neither lines nor channels (0), one of them (1), or both (2).

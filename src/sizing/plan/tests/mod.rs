@@ -1,15 +1,13 @@
-//! Tests of whole plans whose runs come from Erlang's formula, and of the sentences of their reports.
+//! Tests of plans against Erlang's formulas.
 
+mod properties;
 mod searches;
-mod sentences;
 
 use super::source::PlanSource;
 use super::{Plan, PlanRequest};
 use crate::analysis::Analysis;
 use crate::analysis::error::AnalysisError;
-use crate::analysis::experiment::offered::OfferedLoad;
 use crate::analysis::experiment::run_source::{Measured, RunSource as _};
-use crate::scenario::Scenario;
 use crate::sizing::capacity::tests::erlang::{ErlangRuns, blocking_target};
 use crate::sizing::capacity::{RunObservation, RunSpec};
 
@@ -21,11 +19,6 @@ impl PlanSource for ErlangRuns {
     ) -> Result<Vec<Measured<RunObservation>>, AnalysisError> {
         let mut source = self;
         source.fetch(purpose, runs)
-    }
-
-    /// Only the rules of thumb need this load, and a report leaves them out if it is zero.
-    fn offered_load(&self, scenario: &Scenario) -> Result<Vec<OfferedLoad>, AnalysisError> {
-        Ok(vec![OfferedLoad { erlang: 0.0, calls: 0.0, pages: 0.0 }; scenario.servers.len()])
     }
 }
 

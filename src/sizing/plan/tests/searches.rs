@@ -12,7 +12,7 @@ use crate::sizing::capacity::tests::erlang::{
 };
 use crate::sizing::plan::{Plan, PlanRequest};
 use crate::sizing::results::capacity::Prices;
-use crate::sizing::results::designs::EquipmentPrices;
+use crate::sizing::results::design::EquipmentPrices;
 use crate::tests::size::quick_or_full;
 
 fn json_of(plan: &Plan) -> Value {

@@ -3,7 +3,7 @@
 use super::{MAX_LISTED, list};
 use crate::base::words::{by_count, pluralise};
 use crate::record::sizing::TargetVerdict;
-use crate::sizing::report::capacity::TargetLabels;
+use crate::sizing::report::targets::TargetLabels;
 use crate::sizing::results::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
 
 pub(super) fn names(names: &[String]) -> String {
@@ -64,8 +64,10 @@ pub(crate) fn describe(change: &Change) -> String {
         }
         ChangeKind::Capacity { item, parts, from, to } => {
             let each = if parts.len() > 1 { " each" } else { "" };
-            format!("Raise the {}s of {} from {from} to {to}{each}.", item.noun(), names(parts))
+            let verb = if to > from { "Raise" } else { "Lower" };
+            format!("{verb} the {}s of {} from {from} to {to}{each}.", item.noun(), names(parts))
         }
+        ChangeKind::Chosen { path, value } => format!("Set {path} to {value}."),
         ChangeKind::LargerDisks { servers, from, to } => format!("Enlarge {} from {from} to {to}.", disks_of(servers)),
         ChangeKind::NewPart(part) => describe_new_part(part, change.keys.iter().any(|key| key.path.rsplit('.').next() == Some("peers"))),
         ChangeKind::Redundant { parts, kind: "disk" } => {
@@ -83,39 +85,58 @@ pub(crate) fn describe_lower_priority(sources: &str) -> String {
     format!("Give {sources} a lower priority, so that ordinary faxes go first.")
 }
 
-/// Returns what to order for a new part, without its wiring. Other changes have no shorter form.
-pub(crate) fn describe_order(change: &Change) -> Option<String> {
-    let ChangeKind::NewPart(NewPart {
-        item,
-        domains,
-        lans,
-        numbers,
-        size,
-        standby_for,
-        independent_of,
-        ..
-    }) = &change.kind
-    else {
-        return None;
-    };
-    let place = if domains.is_empty() {
-        clause(" on", lans) + &clause(" outside", independent_of)
-    } else {
-        clause(" in", domains)
-    };
-    let size = u64::from(*size);
-    Some(match item {
-        Item::Server => {
-            let role = if standby_for.is_some() { "standby " } else { "" };
-            format!("Add a {role}server{place} with {}.", pluralise(size, "line", "lines"))
+/// Names a change in a few words, for a table.
+pub(super) fn label(change: &Change) -> String {
+    let few = |parts: &[String]| list(parts.to_vec(), 2);
+    match &change.kind {
+        ChangeKind::Policy { to, .. } => format!("policy {to}"),
+        ChangeKind::Failover => "failover".to_owned(),
+        ChangeKind::ServiceCheck => "health check of the service".to_owned(),
+        ChangeKind::Delay { delay, to, .. } => match delay {
+            Delay::Switchover { .. } => format!("switchover in {to}"),
+            Delay::Rerouting => format!("rerouting in {to}"),
+            Delay::HealthCheck { .. } => format!("health check in {to}"),
+            Delay::TrunkCheck { trunk } => format!("check of {trunk} in {to}"),
+            Delay::ClientFailover => format!("client failover in {to}"),
+        },
+        ChangeKind::Overflow { load_balancer } => format!("overflow in {load_balancer}"),
+        ChangeKind::T38Redundancy { trunk } => format!("T.38 redundancy on {trunk}"),
+        ChangeKind::LowerPriority { source } => format!("lower priority for {source}"),
+        ChangeKind::RetryOnNextTrunk { .. } => "retry over the next trunk".to_owned(),
+        ChangeKind::Reserved { item, count, .. } => {
+            format!("{count} {}{} kept for callers", item.noun(), by_count(*count, "", "s"))
         }
-        Item::Trunk => format!(
-            "Add a trunk from another carrier{place} with {}{}.",
-            pluralise(size, "channel", "channels"),
-            clause(". It must deliver the calls for", numbers)
-        ),
-        _ => format!("Add a bridge{} between {}.", clause(" in", domains), names(lans)),
-    })
+        ChangeKind::PairedBalancer { name, .. } => format!("partner for {name}"),
+        ChangeKind::SecondCopy => "two copies of each fax".to_owned(),
+        ChangeKind::AcceptOneCopy => "one copy if no peer is up".to_owned(),
+        ChangeKind::ActiveStandby { server, .. } => format!("{server} active"),
+        ChangeKind::SharedNumber { .. } => "shared number".to_owned(),
+        ChangeKind::AllPeers { .. } => "all servers as peers".to_owned(),
+        ChangeKind::SharedTrunk { trunk, servers } => format!("{} on {trunk}", few(servers)),
+        ChangeKind::MovedClients(moves) => {
+            format!("move {}", pluralise(moves.len() as u64, "client", "clients"))
+        }
+        ChangeKind::Capacity { item, parts, to, .. } => {
+            format!("{to} {}s on {}", item.noun(), few(parts))
+        }
+        ChangeKind::Chosen { path, value } => format!("{path} = {value}"),
+        ChangeKind::LargerDisks { servers, to, .. } => format!("disk of {to} in {}", few(servers)),
+        ChangeKind::NewPart(NewPart { item, size, standby_for, lans, .. }) => match item {
+            Item::Server if standby_for.is_some() => {
+                format!("new standby with {}", pluralise((*size).into(), "line", "lines"))
+            }
+            Item::Server => {
+                format!("new server with {}", pluralise((*size).into(), "line", "lines"))
+            }
+            Item::Trunk => format!(
+                "another carrier's trunk with {}",
+                pluralise((*size).into(), "channel", "channels")
+            ),
+            _ => format!("new bridge between {}", names(lans)),
+        },
+        ChangeKind::Redundant { parts, kind: "disk" } => format!("mirror {}", few(parts)),
+        ChangeKind::Redundant { parts, .. } => format!("make {} redundant", few(parts)),
+    }
 }
 
 fn disks_of(servers: &[String]) -> String {
@@ -193,7 +214,7 @@ pub(crate) fn describe_reason(change: &Change) -> String {
 }
 
 /// Names what a change relies on, or risks.
-pub(super) fn describe_condition(change: &Change) -> Option<&'static str> {
+pub(in crate::sizing::report) fn describe_condition(change: &Change) -> Option<&'static str> {
     Some(match change.kind {
         ChangeKind::Failover => {
             "For callers, a load balancer or your carrier must forward the calls."

@@ -7,9 +7,10 @@ use crate::base::words::{capitalise, join_with_and};
 use crate::record::metrics;
 use crate::report::format;
 use crate::report::metric_labels::describe_late_limits;
+use crate::report::model::Number;
 use crate::report::model::Table;
 use crate::scenario::{ACCEPT_ONE_COPY, Scenario};
-use crate::sizing::report::capacity::{TargetLabels, format_approx};
+use crate::sizing::report::targets::TargetLabels;
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding, PolicyFindings};
 
@@ -167,7 +168,7 @@ pub(super) fn assumptions(
     sentences.extend(describe_untested(findings));
     let mut traffic = format!(
         "About {} faxes are offered {window}.",
-        format_approx(scenario.expected_faxes_in(outage))
+        Number::count(scenario.expected_faxes_in(outage))
     );
     if failures.iter().any(|failure| failure.impact.not_submitted > 0.0) {
         traffic += " Clients that are down submit none.";

@@ -3,7 +3,7 @@
 //! - `verdict` words the result, and `method` what was simulated and assumed.
 //! - `tables` has a row for each failure or remedy, and `worst_cases` a column for each design.
 //! - `comparison` sets several policies or files side by side.
-//! - `proposal` describes the proposed design, and `changes` each change.
+//! - `proposal` describes the proposed design, `steps` the order in which to buy it, and `changes` each change.
 //! - `page` adds the charts and the `map` of the site, and `csv` writes the data files.
 
 mod accounts;
@@ -17,13 +17,14 @@ mod method;
 #[cfg(feature = "figures")]
 pub(crate) mod page;
 pub(super) mod proposal;
-mod tables;
+mod steps;
+pub(super) mod tables;
 mod verdict;
 mod worst_cases;
 
 pub(crate) use self::proposal::describe_unreachable;
 use self::worst_cases::{Column, WorstCases};
-use super::capacity::RunClock;
+use super::clock::RunClock;
 use super::{batch_advice, year};
 use crate::base::words::join_truncated;
 use crate::record::file_changes::FileChanges;
@@ -53,6 +54,8 @@ pub(crate) struct FailoverAnswer<'a> {
     pub(crate) findings: &'a FailoverFindings,
     /// Present if there are several policies or files.
     pub(crate) comparison: Option<&'a FailoverComparison<'a>>,
+    /// Whether there is a `decision`, or will be one.
+    pub(crate) has_proposal: bool,
     pub(crate) decision: Option<&'a Decision>,
     /// The site of the last file, without a failure.
     pub(crate) scenario: &'a Scenario,
@@ -89,7 +92,7 @@ impl FailoverAnswer<'_> {
     fn add_failures(&self, report: &mut Report) {
         let findings = self.findings;
         report.verdict = verdict::of_policy(findings.main());
-        report.answer.push(tables::worst_failures(findings, self.decision.is_some()).into());
+        report.answer.push(tables::worst_failures(findings, self.has_proposal).into());
         report.answer.push(self.worst_cases().into());
         report.answer.extend(verdict::describe_repair_hour(findings).map(Block::from));
     }

@@ -2,7 +2,7 @@
 
 use super::added_harm::{self, Harm};
 use super::changes::{self, names};
-use super::{MIN_NAMED_FAXES, clock, worst_by};
+use super::{MIN_NAMED_FAXES, clock, steps, worst_by};
 use crate::base::ordering::StableSort as _;
 use crate::base::words::{join_with_and, pluralise};
 use crate::record::events::Direction;
@@ -11,10 +11,10 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, shell_quote};
 use crate::report::model::{Block, Number, Report, Table};
 use crate::scenario::{LoadedScenario, Scenario};
-use crate::sizing::report::capacity::TargetLabels;
+use crate::sizing::report::targets::TargetLabels;
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::decision::Decision;
-use crate::sizing::results::designs::EquipmentPrices;
+use crate::sizing::results::design::EquipmentPrices;
 use crate::sizing::results::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings,
 };
@@ -24,55 +24,38 @@ use crate::sizing::results::proposal::{
 
 /// Adds the changes of `decision` to the answer, and their reasons to the details.
 pub(super) fn add_to(report: &mut Report, findings: &FailoverFindings, decision: &Decision) {
-    const DETAILS: &str = "Reasons for the changes";
+    const DETAILS: &str = "The changes and their reasons";
     let Decision { proposal, file, .. } = decision;
-    report.answer.push(change_table(findings, proposal).into());
+    report.answer.push(
+        Table { caption: heading(findings, proposal) + ".", ..steps::table(findings, proposal) }
+            .into(),
+    );
     let mut conditions: Vec<_> =
-        proposal.changes.iter().filter_map(changes::describe_condition).collect();
+        proposal.design.changes.iter().filter_map(changes::describe_condition).collect();
     conditions.dedup();
     let mut sentences = [added_harms(findings, proposal), open_risks(findings, proposal)].concat();
+    sentences.extend(proposal.changed_outcome().and_then(describe_lost_faxes));
     sentences.extend(policy_note(proposal));
     sentences.extend(conditions.into_iter().map(str::to_owned));
     sentences.extend(describe_existing_carriers(proposal));
     if !sentences.is_empty() {
         report.answer.push(sentences.join(" ").into());
     }
-    if proposal.changes.is_empty() {
+    if proposal.design.changes.is_empty() {
         report.next_step = Some(format!("{file} has the site as it is."));
         return;
     }
     let check = check_command(decision);
     let check = check.map_or_default(|command| format!(" `{command}` repeats its test."));
     report.next_step = Some(format!("The design is in {file}.{check}"));
-    for (number, change) in (1..).zip(&proposal.changes) {
-        let text =
-            format!("{number}. {} {}", changes::describe(change), changes::describe_reason(change));
-        report.add_details(DETAILS, [text]);
+    for (number, step) in (1..).zip(steps::changes_by_step(proposal)) {
+        let sentences: Vec<_> = step
+            .into_iter()
+            .flat_map(|change| [changes::describe(change), changes::describe_reason(change)])
+            .collect();
+        report.add_details(DETAILS, [format!("{number}. {}", sentences.join(" "))]);
     }
     report.add_details(DETAILS, describe_cost(proposal).map(Block::from));
-}
-
-fn change_table(findings: &FailoverFindings, proposal: &Proposal) -> Table {
-    let mut table =
-        Table { caption: heading(findings, proposal) + ".", ..Table::new(["change", "cost"]) };
-    for (number, change) in (1..).zip(&proposal.changes) {
-        let text = changes::describe_order(change).unwrap_or_else(|| changes::describe(change));
-        table.push(match change.kind {
-            ChangeKind::Redundant { .. } => {
-                [format!("{number}. {text} This is assumed, not tested."), "?".to_owned()]
-            }
-            _ => [format!("{number}. {text}"), amount(change.cost)],
-        });
-    }
-    if proposal.cost() > 0.0 {
-        let unit = if proposal.has_assumed_prices() {
-            ", at assumed prices; `[design]` takes yours"
-        } else {
-            ""
-        };
-        table.push([format!("total{unit}"), amount(proposal.cost())]);
-    }
-    table
 }
 
 /// Says what the proposal achieves, and in exactly which failures.
@@ -91,9 +74,9 @@ pub(crate) fn heading(findings: &FailoverFindings, proposal: &Proposal) -> Strin
 }
 
 fn heading_with_scope(findings: &FailoverFindings, proposal: &Proposal, scope: &str) -> String {
-    let changes = pluralise(proposal.changes.len() as u64, "change", "changes");
+    let changes = pluralise(proposal.design.changes.len() as u64, "change", "changes");
     let Some(outcome) = &proposal.outcome else {
-        return if proposal.changes.is_empty() {
+        return if proposal.design.changes.is_empty() {
             "Unconfirmed: the search has no design yet".to_owned()
         } else {
             format!("Unconfirmed: the best design so far has {changes}")
@@ -113,13 +96,13 @@ fn heading_with_scope(findings: &FailoverFindings, proposal: &Proposal, scope: &
     };
     let failures = pluralise(total as u64, "failure", "failures");
     let result = match verdict {
-        Some(TargetVerdict::Yes) if proposal.changes.is_empty() => {
+        Some(TargetVerdict::Yes) if proposal.design.changes.is_empty() => {
             return format!("No change is needed{under}: the targets hold {scope}");
         }
-        Some(TargetVerdict::No) if proposal.changes.is_empty() => {
+        Some(TargetVerdict::No) if proposal.design.changes.is_empty() => {
             return format!("None of the permitted changes makes the targets hold{under}");
         }
-        _ if proposal.changes.is_empty() => {
+        _ if proposal.design.changes.is_empty() => {
             return "The runs do not show whether a change is needed".to_owned();
         }
         Some(TargetVerdict::Yes) => format!("the targets hold {scope}"),
@@ -200,14 +183,20 @@ fn describe_remaining_harm(outcome: &PolicyFindings) -> Vec<String> {
             names(&single_points)
         ));
     }
-    if let Some(failure) = worst_by(outcome, |impact| impact.faxes.lost.value)
-        && failure.impact.faxes.lost.value >= MIN_NAMED_FAXES
-    {
-        let count = Number::count(failure.impact.faxes.lost.value);
-        sentences
-            .push(format!("If {} fails, faxes are still lost for good ({count}).", failure.name()));
-    }
+    sentences.extend(describe_lost_faxes(outcome));
     sentences
+}
+
+fn describe_lost_faxes(outcome: &PolicyFindings) -> Option<String> {
+    let failure = worst_by(outcome, |impact| impact.faxes.lost.value)?;
+    let lost = failure.impact.faxes.lost.value;
+    (lost >= MIN_NAMED_FAXES).then(|| {
+        format!(
+            "If {} fails, faxes are still lost for good ({}).",
+            failure.name(),
+            Number::count(lost)
+        )
+    })
 }
 
 /// Returns sentences on what the changes make worse.
@@ -222,14 +211,19 @@ fn open_risks(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
         return vec!["The search was interrupted. Any changes so far may be too few, or more than the site needs.".to_owned()];
     };
     let mut sentences = describe_open_failures(outcome, proposal);
-    if !proposal.changes.is_empty() {
+    if proposal.is_unsettled {
+        sentences.push(
+            "More capacity did not confirm it before the budget of the search ended.".to_owned(),
+        );
+    }
+    if !proposal.design.changes.is_empty() {
         sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
     }
     let needs_numbers = |change: &Change| matches!(&change.kind, ChangeKind::NewPart(part) if !part.numbers.is_empty());
     let has_lone_trunk = outcome.single_points().any(|failure| {
         failure.kind == "trunk" && failure.impact.stopped.contains(&Direction::Incoming)
     });
-    if has_lone_trunk || proposal.changes.iter().any(needs_numbers) {
+    if has_lone_trunk || proposal.design.changes.iter().any(needs_numbers) {
         sentences.push(
             "A number that only one carrier can deliver goes unanswered while that carrier is down, whatever you buy. \
              To accept that risk, add its trunk to `assume-redundant`.".to_owned(),
@@ -337,7 +331,7 @@ fn describe_open_failures(
 
 /// Returns a line that says so if the proposed policy cannot be bought.
 pub(crate) fn policy_note(proposal: &Proposal) -> Option<String> {
-    match &proposal.changes.first()?.kind {
+    match &proposal.design.changes.first()?.kind {
         ChangeKind::Policy { to, is_own_design: true, .. } => {
             let protocol = to.split('/').next()?;
             Some(format!(
@@ -363,13 +357,13 @@ fn describe_existing_carriers(proposal: &Proposal) -> Option<String> {
     ))
 }
 
-fn amount(value: f64) -> String {
+pub(in crate::sizing::report) fn amount(value: f64) -> String {
     format!("{value:.2}").trim_end_matches(".00").to_owned()
 }
 
 /// States the cost with the prices behind it, unless nothing changes.
 fn describe_cost(proposal: &Proposal) -> Option<String> {
-    proposal.changes.first()?;
+    proposal.design.changes.first()?;
     let (prices, mut rates) = (&proposal.prices, Vec::new());
     for item in proposal.bought_items() {
         let is_assumed = !prices.given.is_empty() && !prices.given.contains(&item);

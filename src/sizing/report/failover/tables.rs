@@ -5,7 +5,6 @@ use crate::base::ordering::StableSort as _;
 use crate::base::statistics::interval::MeanEstimate;
 use crate::record::sizing::TargetVerdict;
 use crate::report::model::{Block, Cell, INDENT, MISS_MARK, Number, Table, Tone};
-use crate::sizing::report::numbers;
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::{
@@ -47,13 +46,18 @@ pub(super) fn worst_failures(findings: &FailoverFindings, has_proposal: bool) ->
         }
     }
     table.notes.insert(0, "+ added by the failure".to_owned());
+    explain_marks(&mut table);
+    table.note_hidden_rows(hidden);
+    table
+}
+
+/// Starts the notes of `table` with the meaning of each mark that it has.
+pub(in crate::sizing::report) fn explain_marks(table: &mut Table) {
     for (mark, meaning) in [(DOUBT_MARK, "inconclusive"), (MISS_MARK, "misses its target")] {
         if table.contains(&format!("{mark}\u{a0}")) {
             table.notes.insert(0, format!("{mark} {meaning}"));
         }
     }
-    table.note_hidden_rows(hidden);
-    table
 }
 
 /// Groups the failures that do the same harm. Returns the worst groups, and the one with the most late faxes.
@@ -111,7 +115,10 @@ pub(super) fn worst_result(impact: &Impact) -> Cell {
 }
 
 /// Colours `text`, and marks it unless its target is met.
-pub(super) fn marked_by_verdict(text: &str, verdict: Option<TargetVerdict>) -> Cell {
+pub(in crate::sizing::report) fn marked_by_verdict(
+    text: &str,
+    verdict: Option<TargetVerdict>,
+) -> Cell {
     let cell = Cell::from(text);
     match verdict {
         Some(TargetVerdict::No) => cell.marked(MISS_MARK, Tone::Bad),
@@ -133,7 +140,14 @@ pub(super) const fn verdict_word(verdict: Option<TargetVerdict>) -> &'static str
 /// Formats a mean with the half-width of its interval, unless all runs agree.
 pub(super) fn estimate(mean: MeanEstimate) -> Cell {
     let number = Number::count(mean.value);
-    format!("{number} {}", number.format_margin(numbers::margin(mean))).trim_end().into()
+    format!(
+        "{number} {}",
+        number.format_margin(
+            mean.interval.map_or(0.0, |interval| (interval.high - interval.low) / 2.0)
+        )
+    )
+    .trim_end()
+    .into()
 }
 
 /// Returns the impacts of all failures and remedies.

@@ -23,7 +23,11 @@ pub(super) fn of_policy(design: &PolicyFindings) -> String {
     {
         let value = design.baseline.worst_target().and_then(TargetResult::rounded_result);
         let value = value.map_or_default(|value| format!(": {value}"));
-        return format!("The targets are {result} even without a failure{value}.");
+        let worst = design
+            .failures
+            .first()
+            .map_or_default(|worst| format!("; the worst failure is {}", worst.name()));
+        return format!("The targets are {result} even without a failure{value}{worst}.");
     }
     match &names[..] {
         [name] => format!("The targets are {result} in the failure of {name}."),

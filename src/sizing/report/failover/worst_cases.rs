@@ -6,7 +6,7 @@ use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::model::{Cell, Number, Table};
-use crate::sizing::report::capacity::TargetLabels;
+use crate::sizing::report::targets::TargetLabels;
 use crate::sizing::results::failover::{FailureFinding, Impact, PolicyFindings};
 
 /// A number of faxes that a failure adds.

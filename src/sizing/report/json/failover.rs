@@ -17,7 +17,7 @@ use crate::sizing::results::failover::{
 };
 use crate::sizing::results::failover_comparison::FailoverComparison;
 use crate::sizing::results::failure_changes::{FailureChange, PairComparison};
-use crate::sizing::results::proposal::{Change, ChangedKey, Item};
+use crate::sizing::results::proposal::{Change, ChangedKey, Item, Step};
 
 /// The output of `faxsim failover --json`. The top level describes the first policy and the last file.
 #[derive(Serialize)]
@@ -190,6 +190,8 @@ struct ProposalJson<'a> {
     verdict: Option<&'static str>,
     summary: String,
     changes: Vec<ChangeJson<'a>>,
+    /// The changes in the order of their benefit for their cost.
+    steps: Vec<StepJson<'a>>,
     /// The same changes as values of `--set` that follow yours.
     set: &'a [String],
     /// The parts that must be made redundant.
@@ -198,6 +200,8 @@ struct ProposalJson<'a> {
     cost: f64,
     /// Whether the search spent its budget while it looked for a cheaper design.
     cut_short: bool,
+    /// Whether the result stayed inconclusive with more capacity, until the budget ended.
+    unsettled: bool,
     prices: Keyed<f64>,
     /// The items whose price is yours.
     given_prices: Vec<&'static str>,
@@ -207,6 +211,22 @@ struct ProposalJson<'a> {
     command: Option<String>,
     #[serde(flatten)]
     results: Option<ProposedSiteJson<'a>>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct StepJson<'a> {
+    /// Indices of `changes`.
+    changes: &'a [usize],
+    /// The cost of this step and of all before it.
+    total_cost: f64,
+    /// Whether the figures are from a few short runs.
+    estimate: bool,
+    /// The worst result while nothing fails.
+    ordinary_day: Option<TargetJson<'a>>,
+    /// The failure that adds the most undelivered faxes.
+    worst_failure: Option<&'a str>,
+    undelivered: Option<f64>,
 }
 
 #[derive(Serialize)]
@@ -311,6 +331,17 @@ fn places_json<'a>(comparison: &'a FailoverComparison<'_>) -> Option<Vec<Placing
     Some(places)
 }
 
+fn step_json(step: &Step) -> StepJson<'_> {
+    StepJson {
+        changes: &step.changes,
+        total_cost: round_portably(step.total_cost),
+        estimate: step.is_estimate,
+        ordinary_day: step.ordinary_day.as_ref().map(target_json),
+        worst_failure: step.worst_failure.as_ref().map(|(name, _)| name.as_str()),
+        undelivered: step.worst_failure.as_ref().map(|(_, count)| round_portably(*count)),
+    }
+}
+
 fn proposal_json<'a>(findings: &FailoverFindings, decision: &'a Decision) -> ProposalJson<'a> {
     let Decision { proposal, file, .. } = decision;
     let prices = Item::WEIGHTS.map(|(item, _)| (item.noun(), proposal.prices.of(item)));
@@ -319,11 +350,13 @@ fn proposal_json<'a>(findings: &FailoverFindings, decision: &'a Decision) -> Pro
         confirmed: proposal.outcome.is_some(),
         verdict: proposal.outcome.as_ref().and_then(PolicyFindings::verdict).map(verdict_name),
         summary: proposal::heading(findings, proposal),
-        changes: proposal.changes.iter().map(change_json).collect(),
-        set: &proposal.set,
+        changes: proposal.design.changes.iter().map(change_json).collect(),
+        steps: proposal.steps.iter().map(step_json).collect(),
+        set: &proposal.design.set,
         assumed_redundant: proposal.assumed_redundant(),
         cost: round_portably(proposal.cost()),
         cut_short: proposal.is_cut_short,
+        unsettled: proposal.is_unsettled,
         prices: prices.into_iter().collect(),
         given_prices: proposal.prices.given.iter().map(|item| item.noun()).collect(),
         remarks: proposal::remarks(findings, proposal),

@@ -3,19 +3,15 @@
 use serde::Serialize;
 
 use super::batch_advice::{BatchAdviceJson, batch_advice_json};
-use super::situation::{
-    SituationJson, channels_by_trunk, situation_json, sized_situation_json, verdict_name,
-};
+use super::situation::{SituationJson, channels_by_trunk, row_json, situation_json, verdict_name};
 use crate::record::revision::REVISION;
-use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
-use crate::report::json::{Keyed, bounds, round_portably};
-use crate::sizing::report::capacity::advice::describe_changes;
-use crate::sizing::report::capacity::{designs, verdict};
-use crate::sizing::results::capacity::{
-    Assessment, Bottleneck, BusyDaySizing, CapacityPlan, CostAnalysis, SituationKind,
+use crate::report::json::{self, Keyed, bounds, round_portably};
+use crate::sizing::report::failover::changes;
+use crate::sizing::report::plan::{describe_changes, warnings};
+use crate::sizing::results::capacity::{CostAnalysis, TargetResult};
+use crate::sizing::results::plan::{
+    Choice, Condition, Listing, Needed, Plan, ResourceFacts, ShownDesign,
 };
-use crate::sizing::results::designs::{Design, DesignPlan, SizesByPart};
-use crate::sizing::results::plan_advice::PlanAdvice;
 
 /// The output of `faxsim plan --json`.
 #[derive(Serialize)]
@@ -23,21 +19,31 @@ use crate::sizing::results::plan_advice::PlanAdvice;
 pub(crate) struct PlanJson<'a> {
     /// The revision of the model.
     revision: u32,
+    /// `met`, `missed` or `inconclusive`: whether a design meets the targets in all situations. It decides the exit code.
+    verdict: &'static str,
+    /// The advised design, if the site should change.
+    design: Option<AdvisedDesignJson<'a>>,
     #[serde(flatten)]
     sized: Option<SizedResourceJson>,
-    /// The baseline, each `--also` in order, and then their outages at further times, unless those need no more.
+    /// The scenario as written, and then each `--also` at its worst time.
     situations: Vec<SituationJson<'a>>,
+    /// The scenario without its own faults, if it has any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ordinary_day: Option<SituationJson<'a>>,
     /// With one `--choose`.
     #[serde(skip_serializing_if = "Option::is_none")]
     search: Option<SearchJson<'a>>,
     /// With several `--choose`, with equipment prices, or for parts of different or listed sizes.
     #[serde(skip_serializing_if = "Option::is_none")]
     designs: Option<DesignsJson<'a>>,
+    /// If no size meets some target, the least design that meets the others.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    for_other_targets: Option<DesignJson<'a>>,
     /// With `day-variation`.
     #[serde(skip_serializing_if = "Option::is_none")]
     busy_day: Option<BusyDayJson<'a>>,
     #[serde(flatten)]
-    advice: Option<AdviceJson<'a>>,
+    advice: AdviceJson<'a>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
 }
@@ -108,7 +114,7 @@ struct SearchJson<'a> {
 struct TrialJson<'a> {
     value: &'a str,
     /// The target that decides.
-    target: &'a str,
+    target: String,
     /// `met`, `missed` or `inconclusive`.
     verdict: &'static str,
     mean: Option<f64>,
@@ -167,7 +173,7 @@ struct AdviceJson<'a> {
     /// A change that needs more lines or channels, but fewer than the site needs without it.
     #[serde(skip_serializing_if = "Option::is_none")]
     change_with_purchase: Option<SettingsJson<'a>>,
-    /// Present if the file's own faults make every size miss.
+    /// Present if the file's own faults make every size miss, but the site has a size without them.
     #[serde(skip_serializing_if = "Option::is_none")]
     without_faults: Option<WithoutFaultsJson<'a>>,
     /// Whether its budget ended the search for these changes.
@@ -189,164 +195,153 @@ struct WithoutFaultsJson<'a> {
     /// The values of `--set` that remove the faults.
     set: &'a [String],
     /// The sizes that are then enough.
-    enough: &'a [String],
+    enough: Vec<&'a str>,
 }
 
-impl<'a> PlanJson<'a> {
-    const fn new(situations: Vec<SituationJson<'a>>, warnings: Vec<String>) -> Self {
-        Self {
-            revision: REVISION,
-            sized: None,
-            situations,
-            search: None,
-            designs: None,
-            busy_day: None,
-            advice: None,
-            warnings,
-        }
-    }
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct AdvisedDesignJson<'a> {
+    /// Each change in words.
+    changes: Vec<String>,
+    /// The values of `--set` that make the design.
+    set: &'a [String],
+    servers: u32,
+    lines: u32,
+    channels: u32,
+    cost: Option<f64>,
+    /// Its results, in the order of `situations`.
+    situations: Vec<SituationJson<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ordinary_day: Option<SituationJson<'a>>,
+}
 
-    pub(crate) fn of_capacity(plan: &'a CapacityPlan) -> Self {
-        // The busy day has a key of its own, so that `situations` stays in the order of the options.
-        let (busy_day, situations): (Vec<_>, Vec<_>) =
-            plan.situations.iter().partition(|it| matches!(it.kind, SituationKind::BusyDay(_)));
-        let situations = situations.into_iter().map(|it| sized_situation_json(plan, it));
-        let busy_day = busy_day.first().map(|it| Box::new(sized_situation_json(plan, it)));
-        let formula = plan.formula.as_ref().map(|formula| FormulaJson {
-            name: formula.name,
-            erlangs: round_portably(formula.erlangs()),
-            needed: formula.required,
-        });
-        Self {
-            sized: Some(SizedResourceJson {
-                resource: plan.resource,
-                capacity: plan.current,
-                servers: plan.servers,
-                formula,
-                costs: plan.costs.as_ref().map(costs_json),
-                trunks: channels_by_trunk(plan, plan.current),
-            }),
-            designs: plan.by_part.as_ref().map(sizes_by_part_json),
-            busy_day: busy_day.map(BusyDayJson::Situation),
-            ..Self::new(situations.collect(), verdict::warnings(plan))
-        }
-    }
+pub(crate) fn render(plan: &Plan) -> String {
+    let is_listed = |condition| matches!(condition, Condition::AsWritten | Condition::Also(_));
+    let rows = || plan.rows.iter().filter(|row| is_listed(row.condition));
+    let ordinary_day = plan.row(Condition::WithoutFaults);
+    let design = plan.advice().map(|ShownDesign { design, equipment, .. }| AdvisedDesignJson {
+        changes: design.changes.iter().map(changes::describe).collect(),
+        set: &design.set,
+        servers: equipment.servers,
+        lines: equipment.lines,
+        channels: equipment.channels,
+        cost: plan.prices.map(|prices| prices.cost(*equipment)),
+        situations: rows().filter_map(|row| row.after.as_ref()).map(situation_json).collect(),
+        ordinary_day: ordinary_day.and_then(|row| row.after.as_ref()).map(situation_json),
+    });
+    let resource = plan.resource.as_ref().filter(|_| plan.listing != Listing::Designs);
+    json::pretty_print(&PlanJson {
+        revision: REVISION,
+        verdict: verdict_name(plan.verdict()),
+        design,
+        sized: resource.map(|resource| resource_json(plan, resource)),
+        situations: rows().filter_map(|row| row_json(plan, row)).collect(),
+        ordinary_day: ordinary_day.and_then(|row| row_json(plan, row)),
+        search: search_json(plan),
+        designs: (plan.listing == Listing::Designs || plan.sizes.is_by_part)
+            .then(|| designs_json(plan)),
+        for_other_targets: plan.for_other_targets.as_ref().map(|choice| design_json(plan, choice)),
+        busy_day: busy_day_json(plan),
+        advice: advice_json(plan),
+        warnings: warnings(plan),
+    })
+}
 
-    /// Each of `situations` was assessed with the scenario's own value of the key of `sizing`.
-    pub(crate) fn of_search(
-        sizing: &'a Sizing,
-        situations: &'a [(SituationKind, Assessment, Option<Bottleneck>)],
-        busy_day: Option<&'a BusyDaySizing>,
-        warnings: &[String],
-    ) -> Self {
-        Self {
-            search: Some(SearchJson {
-                path: &sizing.path,
-                needed: NeededValueJson {
-                    enough: sizing.answer.as_deref(),
-                    inconclusive: &sizing.undecided,
-                    too_few: sizing.misses.as_deref(),
-                },
-                tried: sizing.tried.iter().map(trial_json).collect(),
-            }),
-            busy_day: busy_day.map(|day| BusyDayJson::Search {
-                load_factor: round_portably(day.factor),
-                needed: NeededValueJson {
-                    enough: day.min_sufficient.as_deref(),
-                    inconclusive: &day.undecided,
-                    too_few: day.max_insufficient.as_deref(),
-                },
-            }),
-            ..Self::new(situations_json(situations), warnings.to_vec())
-        }
-    }
-
-    pub(crate) fn of_designs(plan: &'a DesignPlan) -> Self {
-        let paths: Vec<_> = plan.ranges.iter().map(|range| range.path.clone()).collect();
-        let [enough, inconclusive, tried] = [&plan.sufficient, &plan.undecided, &plan.tried]
-            .map(|designs| designs.iter().map(|design| design_json(&paths, design)).collect());
-        let (candidates, current_cost) = (plan.candidates, plan.current_cost);
-        Self {
-            designs: Some(DesignsJson { enough, inconclusive, tried, candidates, current_cost }),
-            ..Self::new(situations_json(&plan.situations), designs::warnings(plan))
-        }
-    }
-
-    /// Adds the fields of the `page` of a search, if it has one.
-    pub(crate) fn with_page(self, page: Option<Self>) -> Self {
-        let Some(page) = page else { return self };
-        Self {
-            search: self.search,
-            busy_day: page.busy_day.or(self.busy_day),
-            warnings: self.warnings,
-            ..page
-        }
-    }
-
-    pub(crate) fn with_advice(self, advice: &'a PlanAdvice) -> Self {
-        let settings = |is_free: bool| {
-            let settings =
-                advice.settings.as_ref().filter(|it| it.purchases.is_empty() == is_free)?;
-            Some(SettingsJson { description: describe_changes(settings), set: &settings.set })
-        };
-        let without_faults = advice.without_faults.as_ref();
-        let advice = AdviceJson {
-            batch_advice: advice.batches.as_ref().map(batch_advice_json),
-            free_change: settings(true),
-            change_with_purchase: settings(false),
-            without_faults: without_faults
-                .map(|it| WithoutFaultsJson { set: &it.set, enough: &it.values }),
-            advice_cut_short: advice.is_cut_short,
-        };
-        Self { advice: Some(advice), ..self }
+fn resource_json(plan: &Plan, resource: &ResourceFacts) -> SizedResourceJson {
+    let formula = plan.formula.as_ref().map(|formula| FormulaJson {
+        name: formula.name,
+        erlangs: round_portably(formula.erlangs()),
+        needed: formula.required,
+    });
+    SizedResourceJson {
+        resource: resource.noun,
+        capacity: resource.current,
+        servers: resource.servers,
+        formula,
+        costs: plan.costs.as_ref().map(costs_json),
+        trunks: channels_by_trunk(plan, resource.current),
     }
 }
 
-fn situations_json(
-    situations: &[(SituationKind, Assessment, Option<Bottleneck>)],
-) -> Vec<SituationJson<'_>> {
-    let situations = situations.iter();
-    situations
-        .map(|(kind, assessment, cause)| situation_json(kind, assessment, cause.as_ref()))
-        .collect()
+fn needed_value_json(needed: &Needed) -> NeededValueJson<'_> {
+    NeededValueJson {
+        enough: needed.enough.as_deref(),
+        inconclusive: &needed.undecided,
+        too_few: needed.too_small.as_deref(),
+    }
 }
 
-fn trial_json(trial: &SizingTrial) -> TrialJson<'_> {
+fn search_json(plan: &Plan) -> Option<SearchJson<'_>> {
+    let needed = plan.sizes.needed.as_ref().filter(|_| plan.listing == Listing::Search)?;
+    Some(SearchJson {
+        path: plan.chosen.first()?,
+        needed: needed_value_json(needed),
+        tried: plan.sizes.tried.iter().map(trial_json).collect(),
+    })
+}
+
+fn trial_json(choice: &Choice) -> TrialJson<'_> {
+    let result = TargetResult::worst(&choice.targets);
+    let mean = result.and_then(|result| result.mean);
     TrialJson {
-        value: &trial.value,
-        target: &trial.target,
-        verdict: verdict_name(trial.met),
-        mean: trial.mean.map(|it| round_portably(it.value)),
-        interval: bounds(trial.mean.and_then(|it| it.interval)),
-        runs: trial.mean.map_or(0, |it| it.count),
+        value: &choice.values[0].1,
+        target: result
+            .map_or_default(|result| format!("{} {}", result.target.metric, result.target.text)),
+        verdict: verdict_name(choice.verdict),
+        mean: mean.map(|mean| round_portably(mean.value)),
+        interval: bounds(mean.and_then(|mean| mean.interval)),
+        runs: mean.map_or(0, |mean| mean.count),
     }
 }
 
-/// `paths` has the key of each value of `design`.
-fn design_json<'a>(paths: &[String], design: &'a Design) -> DesignJson<'a> {
+fn busy_day_json(plan: &Plan) -> Option<BusyDayJson<'_>> {
+    let row = plan.row(Condition::BusyDay)?;
+    Some(match &row.needed {
+        Some(needed) if plan.listing == Listing::Search => BusyDayJson::Search {
+            load_factor: round_portably(row.latest()?.kind.load_factor()?),
+            needed: needed_value_json(needed),
+        },
+        _ => BusyDayJson::Situation(Box::new(row_json(plan, row)?)),
+    })
+}
+
+fn designs_json(plan: &Plan) -> DesignsJson<'_> {
+    let sizes = &plan.sizes;
+    let [enough, inconclusive, tried] = [&sizes.enough, &sizes.undecided, &sizes.tried]
+        .map(|choices| choices.iter().map(|choice| design_json(plan, choice)).collect());
+    let current_cost = plan.prices.map(|prices| prices.cost(plan.site.equipment));
+    DesignsJson { enough, inconclusive, tried, candidates: sizes.candidates, current_cost }
+}
+
+fn design_json<'a>(plan: &Plan, choice: &'a Choice) -> DesignJson<'a> {
     DesignJson {
-        values: paths.iter().zip(design.values.iter().map(String::as_str)).collect(),
-        servers: design.equipment.servers,
-        lines: design.equipment.lines,
-        channels: design.equipment.channels,
-        cost: design.cost,
-        verdict: verdict_name(design.verdict),
-        set: None,
+        values: choice.values.iter().map(|(path, value)| (path, value.as_str())).collect(),
+        servers: choice.equipment.servers,
+        lines: choice.equipment.lines,
+        channels: choice.equipment.channels,
+        cost: plan.prices.map(|prices| prices.cost(choice.equipment)),
+        verdict: verdict_name(choice.verdict),
+        set: plan.sizes.is_by_part.then_some(&choice.set),
     }
 }
 
-/// Only the last design has had full runs, so only that is listed.
-fn sizes_by_part_json(sizes: &SizesByPart) -> DesignsJson<'_> {
-    let paths: Vec<_> =
-        sizes.parts.iter().map(|part| format!("{}.{}", part.name, part.key)).collect();
-    let design = || DesignJson { set: Some(&sizes.set), ..design_json(&paths, &sizes.design) };
-    let if_verdict = |verdict| Vec::from_iter((sizes.design.verdict == verdict).then(design));
-    DesignsJson {
-        enough: if_verdict(TargetVerdict::Yes),
-        inconclusive: if_verdict(TargetVerdict::Undecided),
-        tried: vec![design()],
-        candidates: 1,
-        current_cost: sizes.current_cost,
+fn advice_json(plan: &Plan) -> AdviceJson<'_> {
+    let settings = |has_purchase: bool| {
+        let design = plan
+            .with_free_changes
+            .as_ref()
+            .filter(|design| design.has_purchase() == has_purchase)?;
+        Some(SettingsJson { description: describe_changes(design), set: &design.set })
+    };
+    let ordinary_day = plan.row(Condition::WithoutFaults).filter(|_| plan.sizes.enough.is_empty());
+    let enough = ordinary_day.and_then(|row| row.needed.as_ref()?.enough.as_deref());
+    AdviceJson {
+        batch_advice: plan.batch_advice.as_ref().map(batch_advice_json),
+        free_change: settings(false),
+        change_with_purchase: settings(true),
+        without_faults: enough
+            .map(|size| WithoutFaultsJson { set: &plan.site.without_faults, enough: vec![size] }),
+        advice_cut_short: plan.is_cut_short,
     }
 }
 

@@ -7,11 +7,13 @@ use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::report::json::{CensoringJson, Keyed, bounds, estimator_name, round_portably};
-use crate::sizing::report::capacity::describe_change;
+use crate::sizing::report::plan::names::describe_change;
 use crate::sizing::results::capacity::{
-    Assessment, BlindSpot, Bottleneck, CapacityPlan, Counter, FailedParts, Headroom, OutageSubject,
-    PlanningInput, Remedy, RequiredCapacity, SituationKind, SituationResult, TargetResult,
+    Assessment, BlindSpot, Counter, FailedParts, Headroom, OutageSubject, PlanningInput,
+    SituationKind, TargetResult,
 };
+use crate::sizing::results::plan::{Bottleneck, Limit, Listing, Needed, Plan, Row};
+use crate::sizing::results::proposal::{ChangeKind, Item};
 
 const COUNTS: [(&str, Counter); 9] = [
     ("lost", Counter::Lost),
@@ -48,13 +50,13 @@ pub(super) struct SituationJson<'a> {
     /// The mean faxes and calls of the whole outage, over the `runs`.
     counts: Keyed<f64>,
     /// Null unless more capacity does not help.
-    remedy: Option<RemedyJson<'a>>,
+    remedy: Option<RemedyJson>,
     /// The situation in words, if the other fields do not identify it.
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<String>,
     /// Absent if the answer is in `search` or `designs`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    needed: Option<NeededJson<'a>>,
+    needed: Option<NeededJson>,
     #[serde(skip_serializing_if = "Option::is_none")]
     headroom: Option<Vec<HeadroomJson>>,
 }
@@ -117,27 +119,25 @@ struct BottleneckJson {
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct RemedyJson<'a> {
+struct RemedyJson {
     #[serde(flatten)]
     bottleneck: BottleneckJson,
+    /// The bottleneck that remains without this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    next: Option<BottleneckJson>,
     #[serde(flatten)]
-    removal: Option<RemovalJson<'a>>,
-    /// If lines and channels are both short, the sizes that are enough together.
+    resizing: Option<ResizingJson>,
+    /// If lines and channels are both short, the largest sizes of the advised design.
     #[serde(skip_serializing_if = "Option::is_none")]
     together: Option<SizesJson>,
-    /// The sizes that are enough only with delays of 5 s.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    with_short_delays: Option<SizesJson>,
 }
 
+/// The size of the part that is short, now and in the advised design.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct RemovalJson<'a> {
+struct ResizingJson {
     capacity: u32,
-    /// What is needed once the bottleneck is removed.
-    needed: NeededJson<'a>,
-    /// The bottleneck that remains.
-    next: Option<BottleneckJson>,
+    needed: NeededJson,
 }
 
 #[derive(Serialize)]
@@ -147,12 +147,12 @@ struct SizesJson {
     channels: u32,
 }
 
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NeededJson<'a> {
+struct NeededJson {
     /// The least capacity that meets the targets.
     enough: Option<u32>,
-    inconclusive: &'a [u32],
+    inconclusive: Vec<u32>,
     /// The largest capacity that misses them.
     too_few: Option<u32>,
     /// With several trunks, the channels of each that are enough, if only the smallest may shrink.
@@ -184,16 +184,31 @@ pub(super) fn window_json(Window { from, until }: Window) -> [f64; 2] {
 }
 
 /// Returns the channels of each trunk at a `capacity`, if `plan` sizes several trunks.
-pub(super) fn channels_by_trunk(plan: &CapacityPlan, capacity: u32) -> Option<Keyed<u32>> {
-    let channels = plan.trunks.iter().map(|trunk| (&trunk.name, trunk.channels(capacity)));
-    (!plan.trunks.is_empty()).then(|| channels.collect())
+pub(super) fn channels_by_trunk(plan: &Plan, capacity: u32) -> Option<Keyed<u32>> {
+    let trunks = &plan.resource.as_ref()?.trunks;
+    (!trunks.is_empty())
+        .then(|| trunks.iter().map(|trunk| (&trunk.name, trunk.channels(capacity))).collect())
 }
 
-pub(super) fn situation_json<'a>(
-    kind: &'a SituationKind,
-    assessment: &'a Assessment,
-    bottleneck: Option<&Bottleneck>,
-) -> SituationJson<'a> {
+/// Returns the results that JSON and CSV list for `row`: those of the first design where there is a list of designs.
+pub(crate) fn listed_results<'r>(plan: &Plan, row: &'r Row) -> Option<&'r Assessment> {
+    if plan.listing == Listing::Designs { row.latest() } else { row.assessments().next() }
+}
+
+/// Returns `row` with the size that it needs.
+pub(super) fn row_json<'a>(plan: &Plan, row: &'a Row) -> Option<SituationJson<'a>> {
+    let is_sized = plan.listing != Listing::Designs && plan.resource.is_some();
+    Some(SituationJson {
+        remedy: remedy_json(plan, &row.bottlenecks),
+        needed: is_sized
+            .then(|| row.needed.as_ref().map_or_default(|needed| needed_json(plan, needed))),
+        headroom: is_sized.then(|| row.headroom.iter().map(headroom_json).collect()),
+        ..situation_json(listed_results(plan, row)?)
+    })
+}
+
+pub(super) fn situation_json(assessment: &Assessment) -> SituationJson<'_> {
+    let kind = &assessment.kind;
     let counts =
         COUNTS.map(|(name, counter)| (name, round_portably(assessment.counts.get(counter))));
     let has_selection =
@@ -217,46 +232,44 @@ pub(super) fn situation_json<'a>(
         targets: assessment.targets.iter().map(target_json).collect(),
         blind_spots: assessment.blind_spots.iter().map(blind_spot_json).collect(),
         counts: counts.into_iter().collect(),
-        remedy: bottleneck.map(|bottleneck| RemedyJson {
-            bottleneck: bottleneck_json(bottleneck),
-            removal: None,
-            together: None,
-            with_short_delays: None,
-        }),
+        remedy: None,
         name: (has_selection || kind.changes().len() > 1).then(|| describe_change(kind)),
         needed: None,
         headroom: None,
     }
 }
 
-/// Returns a `situation` with the capacity that it needs.
-pub(super) fn sized_situation_json<'a>(
-    plan: &CapacityPlan,
-    situation: &'a SituationResult,
-) -> SituationJson<'a> {
-    let trunks =
-        situation.needed.min_sufficient.and_then(|capacity| channels_by_trunk(plan, capacity));
-    SituationJson {
-        remedy: situation.remedy.as_ref().map(remedy_json),
-        needed: Some(NeededJson { trunks, ..needed_json(&situation.needed) }),
-        headroom: Some(situation.headroom.iter().map(headroom_json).collect()),
-        ..situation_json(&situation.kind, &situation.at_current_capacity, None)
-    }
-}
-
-fn remedy_json(remedy: &Remedy) -> RemedyJson<'_> {
-    let [together, with_short_delays] = [&remedy.together, &remedy.with_short_delays]
-        .map(|sizes| sizes.as_ref().map(|it| SizesJson { lines: it.lines, channels: it.channels }));
-    RemedyJson {
-        bottleneck: bottleneck_json(&remedy.bottleneck),
-        removal: remedy.current_and_required.as_ref().map(|(current, required)| RemovalJson {
-            capacity: *current,
-            needed: needed_json(required),
-            next: remedy.next_bottleneck.as_ref().map(bottleneck_json),
+fn remedy_json(plan: &Plan, bottlenecks: &[Bottleneck]) -> Option<RemedyJson> {
+    let main = bottlenecks.first()?;
+    let [lines, channels] = [Item::Line, Item::Channel].map(|item| largest_resizing(plan, item));
+    let resizing = match main.limit {
+        Limit::Lines => lines,
+        Limit::Channels => channels,
+        _ => None,
+    };
+    let together =
+        lines.zip(channels).map(|([_, lines], [_, channels])| SizesJson { lines, channels });
+    Some(RemedyJson {
+        bottleneck: bottleneck_json(main),
+        next: bottlenecks.get(1).map(bottleneck_json),
+        resizing: resizing.map(|[capacity, enough]| ResizingJson {
+            capacity,
+            needed: NeededJson {
+                enough: together.is_none().then_some(enough),
+                ..NeededJson::default()
+            },
         }),
         together,
-        with_short_delays,
-    }
+    })
+}
+
+/// Returns the present and the new size of the part that gets the most of `item` in the advised design.
+fn largest_resizing(plan: &Plan, item: Item) -> Option<[u32; 2]> {
+    let sizes = plan.advice()?.design.changes.iter().filter_map(|change| match change.kind {
+        ChangeKind::Capacity { item: own, from, to, .. } if own == item => Some([from, to]),
+        _ => None,
+    });
+    sizes.max_by_key(|[_, to]| *to)
 }
 
 fn failed_parts_json(failed: Option<&FailedParts>) -> FailedPartsJson {
@@ -294,39 +307,39 @@ fn blind_spot_json(spot: &BlindSpot) -> BlindSpotJson<'_> {
 }
 
 fn bottleneck_json(bottleneck: &Bottleneck) -> BottleneckJson {
-    let (limit, part) = match bottleneck {
-        Bottleneck::SinglePoint(part) => ("single_point", Some(part.path())),
-        Bottleneck::Outage(part)
-        | Bottleneck::HeldUp(part)
-        | Bottleneck::DroppedCallers(part)
-        | Bottleneck::NoServiceCheck(part)
-        | Bottleneck::QueueCutOff(part) => ("outage", Some(part.path())),
-        Bottleneck::SlowTakeover(part, _) => ("switchover", Some(part.path())),
-        Bottleneck::NoOverflow(part) => ("overflow", Some(part.path())),
-        Bottleneck::NoFailover => ("failover", None),
-        Bottleneck::NumberWithoutTrunk => ("numbers", None),
-        Bottleneck::Lines(server) => ("lines", server.clone()),
-        Bottleneck::Channels(trunk) => ("channels", trunk.clone()),
-        Bottleneck::Disk(server) => ("disk", Some(server.clone())),
-        Bottleneck::SecondCopy => ("second_copy", None),
-        Bottleneck::SingleCopy => ("single_copy", None),
-        Bottleneck::TrunkErrors(trunk) => ("trunk_errors", Some(trunk.clone())),
-        Bottleneck::CallTimeLimit(trunk) => ("call_time_limit", Some(trunk.clone())),
-        Bottleneck::CallRate(trunk, _) => ("call_rate_limit", Some(trunk.clone())),
-        Bottleneck::Destinations => ("destinations", None),
-        Bottleneck::Delay(cause) => {
-            return BottleneckJson { limit: "delay", part: None, cause: Some(cause.name()) };
+    let mut cause = None;
+    let limit = match bottleneck.limit {
+        Limit::SinglePoint => "single_point",
+        Limit::Outage | Limit::QueueCutOff | Limit::NoServiceCheck => "outage",
+        Limit::SlowTakeover => "switchover",
+        Limit::NoOverflow => "overflow",
+        Limit::NoFailover => "failover",
+        Limit::NumberWithoutTrunk => "numbers",
+        Limit::Lines => "lines",
+        Limit::Channels => "channels",
+        Limit::Disk => "disk",
+        Limit::SecondCopy => "second_copy",
+        Limit::SingleCopy => "single_copy",
+        Limit::TrunkErrors => "trunk_errors",
+        Limit::CallTimeLimit => "call_time_limit",
+        Limit::CallRate => "call_rate_limit",
+        Limit::Destinations => "destinations",
+        Limit::Delay(category) => {
+            cause = Some(category.name());
+            "delay"
         }
     };
-    BottleneckJson { limit, part, cause: None }
+    BottleneckJson { limit, part: bottleneck.part.as_ref().map(Component::path), cause }
 }
 
-fn needed_json(required: &RequiredCapacity) -> NeededJson<'_> {
+fn needed_json(plan: &Plan, needed: &Needed) -> NeededJson {
+    let size = |value: &String| value.parse().ok();
+    let enough = needed.enough.as_ref().and_then(size);
     NeededJson {
-        enough: required.min_sufficient,
-        inconclusive: &required.undecided,
-        too_few: required.max_insufficient,
-        trunks: None,
+        enough,
+        inconclusive: needed.undecided.iter().filter_map(size).collect(),
+        too_few: needed.too_small.as_ref().and_then(size),
+        trunks: enough.and_then(|capacity| channels_by_trunk(plan, capacity)),
     }
 }
 

@@ -4,7 +4,6 @@
 use maud::{Html, html};
 
 use crate::report::page::render_page_with_head;
-use crate::sizing::report::page::capacity::STYLE as CAPACITY_STYLE;
 
 const STYLE: &str = include_str!("style.css");
 const SCRIPT: &str = include_str!("page.js");
@@ -74,7 +73,7 @@ pub(crate) fn page(site_json: &str, title: &str, logged_faxes: usize, wasm: &[u8
     };
     let head = html! {
         meta http-equiv="Content-Security-Policy" content=(CONTENT_SECURITY_POLICY);
-        style { (Html::from_already_escaped_const(CAPACITY_STYLE)) (Html::from_already_escaped_const(STYLE)) }
+        style { (Html::from_already_escaped_const(STYLE)) }
     };
     render_page_with_head(&format!("What if? {title}"), &head, &body)
 }

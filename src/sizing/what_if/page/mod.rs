@@ -13,14 +13,17 @@ use std::collections::BTreeMap;
 use maud::{Html, html};
 
 use crate::record::sizing::TargetVerdict;
-use crate::report;
-use crate::sizing::report::capacity::{
-    RunClock, TargetLabels, details, format_approx, format_questions, rate_period, verdict,
+use crate::report::chart::svg::{SvgChart, inline_svg, render_legend};
+use crate::report::figure::Size;
+use crate::report::model::Number;
+use crate::report::page::{prose, render, render_warning};
+use crate::sizing::report::plan::charts::{self, Curve};
+use crate::sizing::report::plan::{
+    alternatives, describe_present, details, names, verdict, warnings,
 };
-use crate::sizing::report::page::capacity::{concat_paths, render_target_result, waits_table};
-use crate::sizing::report::page::capacity_charts::{hourly_usage_chart, target_chart};
-use crate::sizing::results::capacity::{CapacityPlan, SituationKind, SituationResult};
-
+use crate::sizing::report::targets::TargetLabels;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::plan::{Plan, Row};
 #[cfg(feature = "cli")]
 pub(crate) use document::page;
 
@@ -49,29 +52,26 @@ pub(crate) enum ControlKind {
 }
 
 /// The state of the search for the capacity that one capacity slider needs.
-pub(crate) enum SliderResult {
+pub(crate) enum SliderResult<'s> {
     /// The slider's trunk carries no calls during the selected outage.
     Unused,
     /// More runs are needed.
     Pending,
-    Known(Box<CapacityPlan>),
+    Known(&'s Row),
 }
 
 /// The current results and control settings to display.
 pub(crate) struct WhatIfView<'s> {
-    /// The capacity plan for the current settings. It has a single situation: normal operation, or
-    /// the outage that the user selected.
-    pub(crate) plan: &'s CapacityPlan,
-    /// Whether the required number of lines or channels has been determined.
-    pub(crate) is_complete: bool,
-    /// One curve for each service target: the points `(number of lines or channels, value of the
-    /// target's metric)`.
-    pub(crate) curves: &'s [Vec<(u32, f64)>],
-    /// The same curves for the unmodified site, if a parameter other than the number of lines or
-    /// channels has been changed.
-    pub(crate) baseline_curves: Option<&'s [Vec<(u32, f64)>]>,
+    /// The plan for the current settings. It has one row: normal operation, or the outage that the user selected.
+    pub(crate) plan: &'s Plan,
+    /// Whether the selected number of lines or channels has its verdict.
+    pub(crate) is_judged: bool,
+    /// Whether the required number has been determined.
+    pub(crate) is_sized: bool,
+    /// The curves of the unmodified site, if a parameter other than that number has been changed.
+    pub(crate) initial_curves: Option<&'s [Vec<(u32, f64)>]>,
     /// The result of each capacity slider. These sliders are the first of `controls`.
-    pub(crate) sliders: &'s [SliderResult],
+    pub(crate) sliders: &'s [SliderResult<'s>],
     pub(crate) controls: &'s [Control],
     /// The index of each control's selected value.
     pub(crate) choices: &'s [usize],
@@ -137,11 +137,14 @@ fn option_label<'v>(control: &Control, value: &'v str) -> &'v str {
 /// `asked` is the question, `say` the verdict, `oN` the value of control number N, and `more` the
 /// details.
 pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> {
-    let WhatIfView { plan, is_complete, .. } = *view;
+    let plan = view.plan;
     let mut outputs = BTreeMap::new();
     let mut add = |id: &str, content: Html| outputs.insert(id.to_owned(), content.into_string());
-    add("asked", html! { (format_questions(plan)) });
-    add("say", html! { (verdict::what_if_verdict(plan, is_complete)) });
+    add(
+        "asked",
+        html! { @for result in results(plan) { (TargetLabels::new(&result.target).question) " " } },
+    );
+    add("say", html! { (prose(&headline(view))) });
     for (index, (control, &choice)) in view.controls.iter().zip(view.choices).enumerate() {
         let value = control.values.get(choice).map_or("", String::as_str);
         if let Some(result) = view.sliders.get(index) {
@@ -156,22 +159,47 @@ pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> 
     outputs
 }
 
+/// Returns the results of the site as it is, so far.
+fn results(plan: &Plan) -> &[TargetResult] {
+    plan.rows[0].now.as_ref().map_or(&[], |now| &now.targets)
+}
+
+fn headline(view: &WhatIfView<'_>) -> String {
+    let plan = view.plan;
+    match describe_present(plan) {
+        _ if view.is_sized => verdict(plan),
+        Some(present) if view.is_judged => present,
+        _ => plan.resource.as_ref().map_or_default(|resource| {
+            format!("Simulating {} …", names::size(resource, resource.current))
+        }),
+    }
+}
+
+/// Returns the size that `row` needs, unless the verdict on the present size is inconclusive.
+fn needed_size(row: &Row) -> Option<u32> {
+    row.now.as_ref().filter(|now| now.verdict != TargetVerdict::Undecided)?;
+    row.needed.as_ref()?.enough.as_ref()?.parse().ok()
+}
+
 /// Renders the selected `value` of a capacity slider, and the number needed.
-fn render_capacity(value: &str, result: &SliderResult) -> Html {
-    let [needed_text, spare_text] = match result {
-        SliderResult::Unused => ["not in use during the outage".to_owned(), String::new()],
-        SliderResult::Pending => Default::default(),
-        SliderResult::Known(plan) => verdict::describe_needed(plan, &plan.situations[0]),
+fn render_capacity(value: &str, result: &SliderResult<'_>) -> Html {
+    let remark = match result {
+        SliderResult::Unused => "not in use during the outage".to_owned(),
+        SliderResult::Pending => String::new(),
+        SliderResult::Known(row) => match row.needed.as_ref().map(names::needed) {
+            Some(Some(needed)) => format!("{needed} needed"),
+            Some(None) => "needs another change first".to_owned(),
+            None => "no traffic".to_owned(),
+        },
     };
-    html! { (value) " " small { (needed_text) @if !spare_text.is_empty() { ", " b { (spare_text) } } } }
+    html! { (value) " " small { (remark) } }
 }
 
 /// Renders the selected `value` of any other control.
-fn render_setting(plan: &CapacityPlan, control: &Control, value: &str) -> Html {
-    let situation = &plan.situations[0];
+fn render_setting(plan: &Plan, control: &Control, value: &str) -> Html {
     match (control.kind, &*control.name) {
         (ControlKind::Slider, "faxes") => {
-            let (divisor, unit) = rate_period(plan);
+            let (divisor, unit) = names::rate_period(plan);
             // The slider's value is a percentage of the scenario's own fax volume.
             let change_percent = value.trim_end_matches('%').parse().unwrap_or(100_i32) - 100;
             let comparison = match change_percent {
@@ -179,37 +207,38 @@ fn render_setting(plan: &CapacityPlan, control: &Control, value: &str) -> Html {
                 1.. => format!("{change_percent} % more than now"),
                 _ => format!("{} % fewer than now", -change_percent),
             };
-            html! { (format_approx(situation.expected_faxes / divisor)) (unit) " " small { (comparison) } }
+            html! { (Number::count(plan.site.expected_faxes / divisor).to_string()) (unit) " " small { (comparison) } }
         }
         (ControlKind::DropDown, _) => {
-            let outage = situation.kind.outage().filter(|_| control.name == "down");
-            html! { @if let Some(outage) = outage { small { (RunClock::for_plan(plan).format_window(outage.window)) } } }
+            let outage = plan.rows[0]
+                .now
+                .as_ref()
+                .and_then(|now| now.kind.outage())
+                .filter(|_| control.name == "down");
+            html! { @if let Some(outage) = outage { small { (names::clock(plan).format_window(outage.window)) } } }
         }
         _ => html! { (value) },
     }
 }
 
 /// Renders a box for each line or channel, coloured as needed, spare or missing.
-fn capacity_boxes(control: &Control, value: &str, result: &SliderResult) -> Html {
+fn capacity_boxes(control: &Control, value: &str, result: &SliderResult<'_>) -> Html {
     let current: u32 = value.parse().unwrap_or(0);
     let box_count = control.values.last().and_then(|it| it.parse().ok()).unwrap_or(current);
     // Without a conclusive result, show no box as spare or missing.
     let needed = match result {
         SliderResult::Unused => 0,
         SliderResult::Pending => current,
-        SliderResult::Known(plan) => {
-            let SituationResult { needed, at_current_capacity, .. } = &plan.situations[0];
-            let is_conclusive = at_current_capacity.verdict != TargetVerdict::Undecided;
-            needed.min_sufficient.filter(|_| is_conclusive).unwrap_or(current)
-        }
+        SliderResult::Known(row) => needed_size(row).unwrap_or(current),
     };
     // Scale the gap with the number of boxes, so that its rendered width stays constant.
     let gap = (f64::from(box_count) * 0.025).min(3.0);
     let outline = |range: std::ops::Range<u32>| {
         let (left, width) = (gap / 2.0, 10.0 - gap);
-        concat_paths(range, |box_index| {
-            format!("M{:.2} 1h{width:.2}v18h-{width:.2}z", f64::from(box_index * 10) + left)
-        })
+        let boxes = range.map(|index| {
+            format!("M{:.2} 1h{width:.2}v18h-{width:.2}z", f64::from(index * 10) + left)
+        });
+        boxes.collect::<Vec<_>>().concat()
     };
     let segments = [
         ("need", 0..needed.min(current)),
@@ -225,62 +254,66 @@ fn capacity_boxes(control: &Control, value: &str, result: &SliderResult) -> Html
 
 /// Renders the measured value and verdict for each target.
 fn target_results(view: &WhatIfView<'_>) -> Html {
-    let current_assessment = &view.plan.situations[0].at_current_capacity;
-    html! { @for result in current_assessment.targets.iter().filter(|result| result.applies) {
-        @let labels = TargetLabels::new(&result.target);
-        p {
-            b { (render_target_result(result)) }
-            span.range {
-                @match result.mean.as_ref().and_then(|mean| labels.format_interval(&result.target, mean)) {
-                    Some(range) => { (range) " after " (current_assessment.runs) " runs" }
-                    None => { "after one run" }
+    html! {
+        @for result in results(view.plan).iter().filter(|result| result.applies) {
+            @let labels = TargetLabels::new(&result.target);
+            // A check mark, a cross or a tilde.
+            @let (class, path) = match result.verdict {
+                TargetVerdict::Yes => ("sign", "M1 6.5 4.5 10 11 2"),
+                TargetVerdict::No => ("sign no", "M2 2 10 10M10 2 2 10"),
+                TargetVerdict::Undecided => ("sign unclear", "M1 7q2.5-4 5-1t5-1"),
+            };
+            p {
+                b {
+                    (result.rounded_value().unwrap_or_else(|| "-".to_owned()))
+                    svg class=(class) viewBox="0 0 12 12" aria-hidden="true" { path d=(path) {} }
+                    span.said { " (" (result.verdict_label()) ")" }
+                    small.short { (labels.short_label) }
+                }
+                @if let Some(mean) = result.mean && let Some(range) = labels.format_interval(&result.target, &mean) {
+                    span.range { (range) " after " (mean.count) " runs" }
                 }
             }
         }
-    } }
+    }
 }
 
-/// Renders the warnings, the target curves, the causes of delay and the hourly usage.
+/// Returns a chart for each target that has a curve, and one of the use over the day.
+fn all_charts(view: &WhatIfView<'_>) -> Vec<SvgChart> {
+    let plan = view.plan;
+    let Some(resource) = &plan.resource else { return Vec::new() };
+    let mut all = Vec::new();
+    for (index, (result, points)) in results(plan).iter().zip(&plan.rows[0].curves).enumerate() {
+        let mut curves = vec![Curve { name: "your settings".to_owned(), points }];
+        let initial = view.initial_curves.and_then(|curves| curves.get(index));
+        curves.extend(initial.map(|points| Curve { name: "the site as it is".to_owned(), points }));
+        if points.len() > 1 {
+            all.push(charts::target_by_size(
+                resource,
+                &result.target,
+                &curves,
+                ("selected", resource.current),
+            ));
+        }
+    }
+    all.extend(charts::use_by_hour(plan));
+    all
+}
+
+/// Renders the warnings, the charts, the harm and the causes of delay.
 fn detail_sections(view: &WhatIfView<'_>) -> Html {
     let plan = view.plan;
-    let curves = view.curves.iter().enumerate().filter(|(_, curve)| curve.len() > 1);
-    let charts = curves.map(|(target_index, points)| {
-        // `target_chart` plots the limiting target, so build a plan in which this target has that
-        // role.
-        let mut plan = plan.clone();
-        let situation = &mut plan.situations[0];
-        if situation.limiting_target != target_index {
-            // The required capacity was determined by another target, so do not mark it on this
-            // curve.
-            (situation.needed.max_insufficient, situation.needed.min_sufficient) = (None, None);
-        }
-        situation.limiting_target = target_index;
-        situation.curve.clone_from(points);
-        // Add the unmodified site as a second situation, so that its curve is drawn too. The kinds
-        // are
-        // set only to label the two curves.
-        if let Some(baseline_curve) =
-            view.baseline_curves.and_then(|curves| curves.get(target_index))
-        {
-            let mut baseline =
-                SituationResult { curve: baseline_curve.clone(), ..situation.clone() };
-            baseline.kind = SituationKind::Baseline;
-            (baseline.needed.max_insufficient, baseline.needed.min_sufficient) = (None, None);
-            situation.kind = SituationKind::Overrides(vec!["Your settings".to_owned()]);
-            plan.situations.push(baseline);
-        }
-        target_chart(&plan)
-    });
     html! {
-        @for remark in verdict::remarks(plan) { p { (remark) } }
-        @for warning in verdict::warnings(plan) { (report::page::render_warning(&warning)) }
-        @let notes = details::notes(plan, &plan.situations[0]);
-        @if !notes.is_empty() { p.effects { (notes.join(" ")) } }
-        @if view.sliders.len() > 1 { p.effects { "The number needed at each slider assumes that the other sliders stay where they are." } }
+        @for sentence in alternatives(plan) { p { (prose(&sentence)) } }
+        @for warning in warnings(plan) { (render_warning(&warning)) }
+        @if view.sliders.len() > 1 {
+            p.effects { "The number needed at each slider assumes that the other sliders stay where they are." }
+        }
         div.more {
-            @for chart in charts { section { (chart) } }
-            @if let Some(waits) = waits_table(plan) { section { (waits) } }
-            @if let Some(usage_chart) = hourly_usage_chart(plan) { section { (usage_chart) } }
+            @for chart in all_charts(view) {
+                section { figure { h2 { (chart.title) } (render_legend(&chart.legend)) (inline_svg(&chart.to_svg(Size::SCREEN))) } }
+            }
+            @for table in details::harms(plan).iter().chain(&details::waits(plan)) { section { (render::table(table)) } }
         }
     }
 }

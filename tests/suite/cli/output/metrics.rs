@@ -130,7 +130,7 @@ fn test_compare_and_plan_accept_any_within_duration() {
     assert_eq!(row.unwrap_or_else(|| panic!("{summary:?}"))["mean"], "0.1");
     let target = ["--target", "within(61 min) >= 95 %", "--choose", "s.lines=8..12"];
     let text = dir.run(["plan", "office.toml"].into_iter().chain(target)).expect_success();
-    assert!(text.contains("\ns.lines = 10 is the minimum"), "{text}");
+    assert!(text.starts_with("s.lines = 10 is the minimum"), "{text}");
 }
 
 #[test]

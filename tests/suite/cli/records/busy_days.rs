@@ -279,11 +279,10 @@ fn plan_names_both_days_and_does_not_trust_a_few() {
     };
     // These runs block nothing, but ten days need not include a busy one.
     let few = plan("10");
-    assert!(few.stdout.starts_with("On average over all days, it is inconclusive"), "{few:?}");
-    assert!(few.stdout.contains("too few days") && few.code == 5, "{few:?}");
+    assert!(few.stdout.starts_with("It is inconclusive") && few.code == 5, "{few:?}");
     let enough = plan("30").expect_success();
-    assert!(enough.starts_with("14 lines are enough, even on a busy day."), "{enough}");
-    assert!(enough.contains("66 % more faxes than the average day"), "{enough}");
+    assert!(enough.starts_with("14 lines are enough on average over all days"), "{enough}");
+    assert!(enough.contains("\na busy day") && enough.contains("66 % more faxes"), "{enough}");
 }
 
 #[test]

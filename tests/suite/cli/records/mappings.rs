@@ -118,7 +118,7 @@ fn weekly_files_give_the_model_of_the_joined_file() {
 #[ignore = "sizes three sites"]
 fn sites_get_the_lines_that_their_calls_need() {
     for (logs, options, expected) in [
-        (&["inbox.csv.gz"][..], "", "5 needed, none to spare"),
+        (&["inbox.csv.gz"][..], "", "5 lines are enough on an ordinary day, with none to spare"),
         (&WEEKS, "", "6 lines are enough"),
         (
             &["many-numbers-freeswitch.csv.gz"],

@@ -218,15 +218,15 @@ fn printed_options_reproduce_each_remedy() {
 }
 
 #[test]
-fn text_has_remedies_only_on_request() {
+fn only_named_parts_get_remedies() {
     let dir = TestDir::new(THREE_SERVERS);
     for (option, has_remedies) in
-        [("--jobs=1", false), ("--out=saved", false), ("--all", true), ("--part=fax1|--all", true)]
+        [("--jobs=1", false), ("--out=saved", false), ("--all", false), ("--part=fax1|--all", true)]
     {
         let text = failover(&dir, &format!("--replications|2|{option}")).stdout;
         assert_eq!(text.contains("Remedies for"), has_remedies, "{text}");
     }
-    assert!(fs::read_to_string(dir.path("saved/summary.json")).unwrap().contains("\"remedy\""));
+    assert!(!fs::read_to_string(dir.path("saved/summary.json")).unwrap().contains("\"remedy\""));
 }
 
 #[test]
@@ -507,7 +507,7 @@ fn jobs_shards_and_resumption_do_not_change_the_results() {
     failover(&dir, &format!("{options}|--out|shards|--shard|0/2")).expect_success();
     assert!(dir.faxsim("merge shards").expect_error(5).contains("runs are missing"));
     failover(&dir, &format!("{options}|--out|shards|--shard|1/2")).expect_success();
-    assert!(dir.faxsim("merge shards --report --jobs 1").stdout.contains("Remedies for sip"));
+    assert!(dir.faxsim("merge shards --report --jobs 1").stdout.contains("The design is in"));
     for name in ["summary.json", "data/failures.csv", "data/timeline.csv", "index.html"] {
         let read = |folder: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
         assert!(read("whole") == read("resumed") && read("whole") == read("shards"), "{name}");

@@ -141,7 +141,7 @@ fn failure_at_the_limit_gets_the_setting_that_settles_it() {
     assert_eq!(failures(&before, Some("inconclusive")), ["fax1"]);
     let page = read_page(&dir);
     assert_eq!(changes_heading(&page), "With 1 change, the targets hold in the failures tried");
-    assert!(changes(&page).contains("from 5 min to 30 s"));
+    assert!(changes(&page).contains("health check in 30 s"));
     assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
 }
 
@@ -286,7 +286,7 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
         first_if_quick(1, ["calls.busy<20%", "in.calls.busy<20%", "calls.incoming.answered>80%"])
     {
         let text = plan(&format!("--target {target}"));
-        assert!(text.contains("to spare") && !text.contains("do not count"), "{text}");
+        assert!(text.contains("would do") && !text.contains("do not count"), "{text}");
     }
 }
 
@@ -305,17 +305,18 @@ fn plan_reports_outgoing_faxes_that_fail_or_pile_up() {
     };
     let percentage = |options: &str| -> Option<f64> {
         let text = plan(options);
-        let (_, rest) = text.split_once("undelivered faxes. In the baseline, ")?;
-        rest.split(' ').next()?.parse().ok()
+        let (before, _) = text.split_once(" % of outgoing faxes are not delivered")?;
+        before.rsplit(' ').next()?.parse().ok()
     };
-    assert_eq!(percentage("--target lost<0.1"), None);
+    // Only the present size is tried, so no warning is about a smaller one.
+    assert_eq!(percentage("--target lost<0.1 --choose fax.lines=12"), None);
     assert!(percentage("--target lost<0.1 --set fax.lines=1").is_some_and(|it| it > 50.0));
     let any_delay = "--target outgoing.delivery_time.p95<9h";
     assert_eq!(percentage(&format!("{any_delay} --set fax.lines=1 --set length=2h")), None);
     let failed = percentage(&format!("{any_delay} --set far.no-answer=0.3")).unwrap();
     assert!((failed - 30.0).abs() < 3.0, "{failed}");
     let text = plan("--set far.no-answer=0.3");
-    assert!(text.contains("faxes fail on their last attempt") && !text.contains("main delay"));
+    assert!(text.contains("destinations are busy") && !text.contains("main delay"));
 }
 
 /// Two servers with a trunk each, and too few lines at the branch.
@@ -467,9 +468,12 @@ fn plan_names_the_shared_queue_if_it_is_on_the_failed_lan() {
         dir.run(options.into_iter().chain(set.split_whitespace())).stdout
     };
     let text = plan("");
-    assert!(text.contains("the shared queue is cut off while LAN a is down"), "{text}");
+    assert!(
+        text.replace('\n', " ").contains("the shared queue is cut off while LAN a is down"),
+        "{text}"
+    );
     let text = plan("--set queues.queue={lan='b'}");
-    assert!(text.contains("target met") && !text.contains("missed"), "{text}");
+    assert!(text.starts_with("6 lines per server are enough"), "{text}");
 }
 
 #[test]
@@ -500,7 +504,7 @@ fn faxes_held_on_a_failed_server_count_against_the_target() {
     };
     for (outage, percent) in [("fax1 down for 1 h", "99.8"), ("fax1.disk down for 2 min", "95")] {
         let text = plan(outage, percent);
-        assert!(text.contains("the target is missed") && text.contains("second copy"), "{text}");
+        assert!(text.contains("a target is missed") && text.contains("second copy"), "{text}");
     }
     let text = plan("fax1 down for 1 h", "90");
     assert!(text.starts_with("9 lines per server are enough"), "{text}");
@@ -529,8 +533,8 @@ fn lines_are_not_added_to_a_server_that_is_down() {
     dir.faxsim("failover office.toml --part primary --replications 10 --report page");
     let page = read_page(&dir);
     let changes = changes(&page);
-    assert!(changes.contains("lines of spare from"), "{changes}");
-    assert!(!changes.contains("lines of primary") && !changes.contains("channels"), "{changes}");
+    assert!(changes.contains("lines on spare"), "{changes}");
+    assert!(!changes.contains("lines on primary") && !changes.contains("channels"), "{changes}");
 }
 
 #[test]

@@ -110,7 +110,12 @@ fn plan_names_the_key_that_stands_in_the_way() {
         "plan office.toml --target outgoing.within(5min)>=0.95 --set backup.numbers=[] --set sip.health-check-delay=30min \
          --set faults=[{part='sip',at='01:00',repair-after='1h',hangs=true}]",
     );
-    assert!(silent.stdout.contains("`health-check-delay`"), "{}{}", silent.stdout, silent.stderr);
+    assert!(
+        silent.stdout.contains("sip.health-check-delay="),
+        "{}{}",
+        silent.stdout,
+        silent.stderr
+    );
     let reserved = dir.faxsim("run office.toml --set fax1.incoming-only=10");
     assert!(reserved.stderr.contains("`incoming-only`"), "{}", reserved.stderr);
 }

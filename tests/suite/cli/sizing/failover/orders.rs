@@ -67,8 +67,8 @@ fn plan_and_remedies_name_listed_sizes() {
     let dir = site("servers.fax = { count = 2, lines = 2 }\ndesign.sizes.lines = [16, 2]\n");
     let plan =
         |options: &str| dir.faxsim(&format!("plan office.toml --replications 10 {options}")).stdout;
-    assert!(plan("").contains("16 lines each on fax1 and fax2 are enough"));
-    assert!(plan("--set design.sizes={lines=[2]}").contains("No larger size that can be bought"));
+    assert!(plan("").contains("--set servers.fax.lines=16"));
+    assert!(plan("--set design.sizes={lines=[2]}").contains("no size that can be bought"));
     assert!(!plan("--choose fax.lines=1..8").contains("bought"));
     assert!(
         dir.faxsim("failover office.toml --part fax1 --replications 5 --all")
@@ -316,7 +316,7 @@ fn sbc_on_the_only_lan_gets_a_partner() {
          trunks.sip = { channels = 10, lan = 'lan' }\nfailure-domains.appliance.parts = ['sip', 'sbc']\n",
     );
     let text = dir.faxsim("failover office.toml --propose better.toml").stdout;
-    assert!(text.contains("sbc a redundant partner"), "{text}");
+    assert!(text.contains("partner for sbc"), "{text}");
     assert_eq!(dir.faxsim("failover better.toml").code, 0);
 }
 
@@ -331,8 +331,10 @@ fn partner_of_an_sbc_carries_the_trunks_whose_risk_is_accepted() {
          faults = [{ part = 'appliance', at = '10 min', repair-after = '1 h' }]\n",
     );
     for parts in ["--part appliance", ""] {
-        let text =
-            dir.faxsim(&format!("failover office.toml {parts} --force --report design")).stdout;
+        let text = dir
+            .faxsim(&format!("failover office.toml {parts} --force --report design --all"))
+            .stdout;
+        let text = text.replace('\n', " ");
         assert!(text.contains("carry a and b") && !text.contains("Add a trunk"), "{text}");
         assert_eq!(dir.faxsim(&format!("failover design/proposed.toml {parts}")).code, 0);
     }
@@ -476,7 +478,7 @@ fn an_interrupted_plan_names_no_size_of_a_changed_site() {
 fn plan_answers_for_unequal_servers_and_for_one_without_a_trunk() {
     let dir = site("servers.hq.lines = 8\nservers.branch.lines = 6\n");
     let text = dir.faxsim("plan office.toml --replications 10").expect_success();
-    assert!(text.starts_with("14 lines in all are enough"), "{text}");
+    assert!(text.starts_with("14 lines are enough"), "{text}");
 
     let dir = site(
         "servers.hq.lines = 8\nservers.branch.lines = 6\ntrunks.sip = { channels = 1, servers = ['hq'] }\n",

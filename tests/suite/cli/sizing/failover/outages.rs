@@ -71,14 +71,9 @@ fn the_only_server_is_a_single_point_of_failure() {
     let output =
         run_plan(&fixture_dir("one-server"), &["server down for 1 h"], &["--replications", "30"]);
     assert_eq!(output.code, 1);
-    let headline = output.stdout.lines().next().unwrap();
     assert_contains_all(
-        headline,
-        &["from 09:00 to 10:00", "missed", "server fax is a single point of failure"],
-    );
-    assert_contains_all(
-        &output.stdout,
-        &["0.00 % (target missed)", "75 % of incoming calls are answered"],
+        &output.stdout.replace('\n', " "),
+        &["a server down at 09:00", "missed", "server fax is a single point of failure", "✗ 0 %"],
     );
 }
 
@@ -177,18 +172,11 @@ fn carrier_outage_report_matches_text_and_fits_one_sheet() {
         ["40 % more", "server down at 10:00 for 4 h", "provider down at 15:00 for 30 min"];
     let text = run_plan(&dir, &situations, &["--report", "out"]).stdout;
     let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
-    let headline = text.lines().next().unwrap();
-    assert_contains_all(
-        headline,
-        &["a trunk down", "more channels do not help", "single point of failure"],
-    );
-    assert_contains_all(&text, &["Outgoing faxes wait mainly because the trunk is down"]);
-    let (_, after_average) = text.split_once(" in use on average, ").unwrap();
-    let peak_label = format!("hourly peak, up to {}<", after_average.split(' ').next().unwrap());
-    let (verdict, reason) = headline.split_once(": ").unwrap();
+    let headline = text.split_once(".\n").unwrap().0.replace('\n', " ");
+    assert_contains_all(&headline, &["a trunk down", "single point of failure"]);
     assert_contains_all(
         &page.replace('\u{a0}', " "),
-        &[&format!(">{verdict}.</h1>"), reason, &peak_label],
+        &[&format!(">{headline}.</h1>"), "hourly peak, up to "],
     );
     crate::browser::assert_printed_sheets(&dir.path("out"), 1);
 }
@@ -415,9 +403,6 @@ fn what_if_page_evaluates_the_selected_outage() {
     );
     assert!(!html.contains("to spare"), "{html}");
     let html = render_what_if(&clinic_dir(), 3);
-    assert_contains_all(
-        &html,
-        &["more channels do not help", "Outgoing faxes wait mainly because the trunk is down"],
-    );
+    assert_contains_all(&html, &["no number of channels", "single point of failure"]);
     assert!(!html.contains("Below ") && !html.contains("ordinary day"), "{html}");
 }

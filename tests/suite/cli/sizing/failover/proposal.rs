@@ -59,7 +59,7 @@ fn terminal_page_json_and_file_agree() {
     assert_eq!(output.code, 1, "the exit code judges the input");
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     let printed = page.split_once("<details").unwrap().0;
-    assert!(!printed.contains("--set") && printed.contains("Make office redundant"));
+    assert!(!printed.contains("--set") && printed.contains("make office redundant"));
     let screen = output.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
     for change in changes(&proposal) {
         for text in ["description", "reason"].map(|field| change[field].as_str().unwrap()) {
@@ -400,17 +400,14 @@ fn hospital_needs_no_new_part() {
 #[ignore = "makes thousands of runs"]
 fn plan_gives_the_hospital_numbers_beside_a_faster_health_check() {
     let dir = TestDir::new(&read("benches/hospital.toml"));
-    let plan = |options: &str| {
+    let plan = |options: &[String]| {
         let command = ["plan", "office.toml", "--also", "main-room down for 1 h", "--json"];
-        dir.run(command.into_iter().chain(options.split_whitespace())).json()["situations"][1]
-            .take()
+        dir.run(command.into_iter().chain(options.iter().flat_map(|option| ["--set", option])))
+            .json()
     };
-    let sizes = &plan("")["remedy"]["with_short_delays"];
-    let options = format!(
-        "--set sbc.health-check-delay=5s --set annex.lines={} --set sip.channels={}",
-        sizes["lines"], sizes["channels"]
-    );
-    assert_eq!(plan(&options)["verdict"], "met");
+    let set: Vec<String> = serde_json::from_value(plan(&[])["design"]["set"].take()).unwrap();
+    assert!(set.iter().any(|option| option.contains("sbc.health-check-delay")), "{set:?}");
+    assert_eq!(plan(&set)["situations"][1]["verdict"], "met");
 }
 
 /// Each of the two trunks delivers only the number of its own server.

@@ -322,7 +322,7 @@ fn answer_is_found_below_a_design_that_is_too_large() {
 
 /// Erlang B: 5 erlangs need 9 lines and channels for 5 % blocking.
 #[test]
-fn what_if_page_sizes_lines_and_channels_together() {
+fn what_if_page_names_the_lines_if_no_number_of_channels_helps() {
     let site = "length = '6 h'\npolicy = 'conventional'\nfailover = true\nsetup-time = '0 s'\n\
                 servers.fax = { count = 2, lines = 5 }\ntrunks.sip.channels = 6\n\
                 load-balancers.main.servers = ['fax']\nclients.desk = { server = 'fax2', number = 'main' }\n\
@@ -330,9 +330,10 @@ fn what_if_page_sizes_lines_and_channels_together() {
                 traffic = [{ from = 'remote', rate = '150 /h', redials = 0 }]";
     let page = what_if_page(site, &["calls.incoming.answered >= 95 %"]);
     let verdict = page["say"].as_str().unwrap();
-    let (_, remedy) = verdict.split_once("are met with").unwrap_or_else(|| panic!("{verdict}"));
-    let numbers: Vec<u32> = remedy.split(' ').filter_map(|word| word.parse().ok()).collect();
-    assert!(numbers.len() == 2 && numbers.iter().all(|it| (9..=10).contains(it)), "{verdict}");
+    assert!(
+        verdict.contains("no number of channels") && verdict.contains("the lines of"),
+        "{verdict}"
+    );
 }
 
 #[test]

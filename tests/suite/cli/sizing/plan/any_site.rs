@@ -33,9 +33,11 @@ fn a_free_change_leads_the_answer_and_the_released_fields_describe_the_site_with
     let dir = fixture("priority").with_details();
     let command = &format!("plan office.toml --replications {}", quick_or_full(10, 30));
     let text = dir.faxsim(command).expect_success();
-    let first_line = text.lines().next().unwrap();
-    assert!(first_line.contains("misses a target") && first_line.contains("6 lines"), "{text}");
-    assert!(first_line.contains("--set traffic.mailing.priority=200"), "{text}");
+    assert!(
+        text.starts_with("With 6 lines, a target is missed") && text.contains("no purchase"),
+        "{text}"
+    );
+    assert!(text.contains("`--set traffic.mailing.priority=200`"), "{text}");
 
     let plan = dir.faxsim(&format!("{command} --json")).json();
     assert_eq!(plan["situations"][0]["verdict"], "missed");
@@ -84,25 +86,6 @@ fn a_larger_reservation_is_preferred_to_many_more_lines() {
     assert_eq!(baseline(&dir, &options)["verdict"], "met", "{options}");
 }
 
-#[test]
-#[ignore = "searches for two designs"]
-fn a_size_without_the_free_change_is_marked_as_rough() {
-    let dir = TestDir::new(
-        "length = '4 h'\nservers = { main.lines = 8, annex.lines = 2 }\ndesign.keep = ['number']\n\
-         documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
-         traffic = [{ from = 'remote', to = 'main', rate = '120 /h' }, \
-         { from = 'remote', to = 'annex', rate = '30 /h' }, \
-         { from = 'annex', at = '1 h', batch = 60, deadline = '1 h' }]",
-    );
-    for (options, is_rough) in [("", true), ("--set design.keep=['number','incoming-only']", false)]
-    {
-        let text = dir.faxsim(&format!("plan office.toml {options}")).expect_success();
-        let text = text.replace('\n', " ");
-        assert!(text.contains("on annex are enough"), "{text}");
-        assert_eq!(text.contains("less may do"), is_rough, "{text}");
-    }
-}
-
 /// No caller gets through while the only server is down, but the peak hour is the first to miss.
 #[test]
 fn a_chosen_value_that_misses_shows_its_worst_result() {
@@ -112,24 +95,24 @@ fn a_chosen_value_that_misses_shows_its_worst_result() {
          faults = [{ part = 'fax', at = '12:00', repair-after = '20 min' }]",
     );
     let output = dir.faxsim("plan office.toml --choose fax.lines=4..5");
-    let row = output.stdout.lines().find(|line| line.starts_with("99 % of calls answered"));
-    assert!(row.is_some_and(|row| row.ends_with("missed: 0 %")), "{output:?}");
+    let row = output.stdout.lines().find(|line| line.starts_with("the file's outages"));
+    assert!(row.is_some_and(|row| row.contains("✗ 0 %")), "{output:?}");
 }
 
 #[test]
 #[ignore = "simulates whole searches"]
-fn every_kind_of_search_starts_with_the_site_as_it_is() {
+fn every_kind_of_search_shows_the_site_as_it_is() {
     const KEEP_SETTINGS: &str = "--set design.keep=['incoming-only','traffic']";
     let dir = fixture("reserved");
     let choices = ["--choose fax.lines=1..10", "--choose fax.lines=1..10 --choose fax.count=1..2"];
     for choices in choices {
-        for (load, verdict) in [(1, "meets"), (quick_or_full(4, 20), "misses")] {
+        for (load, is_missed) in [(1, false), (quick_or_full(4, 20), true)] {
             let options = format!(
                 "{choices} --set load={load} --set fax.count=1 --replications 40 {KEEP_SETTINGS}"
             );
             let output = dir.faxsim(&format!("plan office.toml {options}"));
-            let start = format!("As it is, with 6 lines, the site {verdict}");
-            assert!(output.stdout.starts_with(&start), "{output:?}");
+            let row = output.stdout.lines().find(|line| line.starts_with("an ordinary day"));
+            assert_eq!(row.map(|row| row.contains('✗')), Some(is_missed), "{output:?}");
             assert!(output.stderr.contains("starts at 4"), "{output:?}");
         }
     }
@@ -137,23 +120,22 @@ fn every_kind_of_search_starts_with_the_site_as_it_is() {
 
 #[test]
 #[ignore = "searches for four designs"]
-fn the_headline_names_only_sizes_that_can_be_bought() {
+fn advice_names_only_sizes_that_can_be_bought() {
     let dir = fixture("sizes");
     let headline = |options: &str| {
         let text = dir.faxsim(&format!("plan office.toml --replications 20 {options}")).stdout;
-        text.split_once("\n\n").unwrap().0.to_owned()
+        text.replace('\n', " ")
     };
     let text = headline("");
-    assert!(text.contains("24 lines on fax and 23 channels on isdn are enough"), "{text}");
-    assert!(!text.contains('9'), "{text}");
+    assert!(text.contains("--set servers.fax.lines=24 --set trunks.isdn.channels=23`"), "{text}");
     let text = headline("--set design.sizes={lines=[4,5]}");
-    assert!(text.contains("No larger size that can be bought"), "{text}");
+    assert!(text.contains(", and no ") && !text.contains("Raise"), "{text}");
 
     let large = "--set fax.lines=24 --set isdn.channels=46";
     let text = headline(large);
     assert!(text.contains("23 channels on isdn are enough too"), "{text}");
     let text = headline(&format!("{large} --set design.sizes={{channels=[46]}}"));
-    assert!(text.contains("No smaller size can be bought"), "{text}");
+    assert!(!text.contains("enough too") && !text.contains("would do"), "{text}");
 }
 
 #[test]
@@ -166,7 +148,7 @@ fn two_laboratories_get_lines_for_each_and_their_cost() {
     assert_eq!(design["values"], json!({ "north.lines": "11", "south.lines": "8" }));
     assert_eq!((&plan["designs"]["current_cost"], &design["cost"]), (&json!(636.0), &json!(832.0)));
     dir.faxsim("plan office.toml --report page").expect_success();
-    assert!(super::read_page(&dir, "page").contains("11 lines on north and 8 on south"));
+    assert!(super::read_page(&dir, "page").contains("servers.north.lines=11"));
 }
 
 #[test]
@@ -205,7 +187,7 @@ fn an_interrupt_keeps_the_free_change() {
             result => break drop(result.unwrap()),
         }
     }
-    assert!(last_status.contains("enough with `--set traffic.mailing.priority"), "{last_status}");
+    assert!(last_status.contains("met with `--set traffic.mailing.priority"), "{last_status}");
 }
 
 #[test]
@@ -251,10 +233,7 @@ fn lines_are_reserved_against_a_backlog_before_more_are_bought() {
     assert!(options.iter().any(|option| option.contains("incoming-only")), "{options:?}");
 
     let text = dir.faxsim(&command).stdout;
-    assert!(
-        text.starts_with("The site misses a target. It meets all if it makes a free"),
-        "{text}"
-    );
+    assert!(text.contains("for incoming calls") && text.contains("Raise the lines"), "{text}");
     let changed = dir.faxsim(&format!("{command} --json --set {}", options.join(" --set ")));
     assert_eq!(changed.json()["situations"][0]["verdict"], "met", "{changed:?}");
 }
@@ -287,5 +266,5 @@ fn a_target_that_fails_in_every_run_is_not_in_doubt() {
     );
     let text =
         dir.faxsim(&format!("plan office.toml --choose fax.lines=1..12 {}", few_runs(10))).stdout;
-    assert!(text.contains("missed: 0 %") && text.contains("the result is 0 %"), "{text}");
+    assert!(text.contains("✗ 0 %") && !text.contains("? 0 %"), "{text}");
 }

@@ -46,22 +46,22 @@ fn site(keys: &str, hours: &[(u32, u32, &str)]) -> String {
 
 /// Returns the figure on which both commands agree.
 fn figure(dir: &TestDir, key: &str) -> u32 {
-    let text = dir.faxsim(&format!("{PLAN} --choose {key}=30")).stdout;
-    let row = text.lines().find(|line| line.starts_with("Erlang") || line.starts_with("Kaufman"));
-    let figure: u32 = row.and_then(|row| row.rsplit(' ').next()?.parse().ok()).expect(&text);
+    let text = dir.faxsim(&format!("{PLAN} --choose {key}=30")).stdout.replace('\n', " ");
+    let figure: u32 = text
+        .split_once(" gives ")
+        .and_then(|(_, rest)| rest.split(' ').next()?.parse().ok())
+        .expect(&text);
     assert_eq!(dir.faxsim(&format!("{PLAN} --json")).json()["formula"]["needed"], figure);
     figure
 }
 
 #[test]
-fn hour_with_most_erlangs_is_sized_and_named() {
+fn hour_with_most_erlangs_is_sized() {
     for minutes in [2, 5, 8] {
         let long = format!("holding-time = '{minutes} min'");
         let dir = TestDir::new(&site("", &[(8, 120, "holding-time = '1 min'"), (10, 90, &long)]))
             .with_details();
         assert_eq!(figure(&dir, "fax.lines"), required(1.5 * f64::from(minutes), 1, 0.0));
-        let text = dir.faxsim(PLAN).stdout;
-        assert!(text.contains("Traffic peaks from 10:00 to 11:00"), "{text}");
     }
 }
 

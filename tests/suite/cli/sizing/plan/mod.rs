@@ -7,6 +7,7 @@ mod estimates;
 mod formula;
 mod generated_offices;
 mod notes;
+mod one_design;
 mod questions;
 mod redials;
 mod replays;

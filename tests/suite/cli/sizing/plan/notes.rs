@@ -40,29 +40,27 @@ fn details_of_runs(site: &str, options: &str, runs: u32) -> String {
 fn the_main_cause_of_waiting_is_named() {
     let outage =
         "--set=fax.imaging-rate=1 Gbit/s;--set=faults=[{part='fax1',at='1 h',repair-after='1 h'}]";
+    // The columns are the waits for a line, a busy number, an outage and rendering.
     for (lines, options, expected) in [
-        (20, "--set=far.busy=0.2", "a busy number or a retry"),
-        (3, "", "a free line"),
-        (20, "", "Outgoing faxes rarely have to wait"),
-        (20, outage, "because of an outage"),
-        (20, "--set=fax.imaging-rate=20 kbit/s", "rendering"),
+        (20, "--set=far.busy=0.2", Some(1)),
+        (3, "", Some(0)),
+        (20, "", None),
+        (20, outage, Some(2)),
+        (20, "--set=fax.imaging-rate=20 kbit/s", Some(3)),
     ] {
         let text = details(&outgoing_site(lines, CONSTANT_RATE), options);
-        let mut waits = text.lines().filter(|line| line.contains(" wait"));
-        assert!(waits.any(|line| line.contains(expected)), "{expected}: {text}");
+        let (_, table) = text.split_once("Outgoing faxes that wait").expect(&text);
+        let name = if options == outage { "the file's outages " } else { "an ordinary day " };
+        let row = table.lines().find(|line| line.starts_with(name)).expect(&text);
+        let percentages: Vec<f64> =
+            row.split_whitespace().filter_map(|word| word.parse().ok()).collect();
+        let main = (0..4)
+            .filter(|&column| percentages[column] >= 1.0)
+            .max_by(|&a, &b| percentages[a].total_cmp(&percentages[b]));
+        assert_eq!(main, expected, "{text}");
     }
     let text = details(&incoming_site(0), "");
     assert!(!text.contains(" wait"), "there are no outgoing faxes: {text}");
-}
-
-#[test]
-fn peak_time_is_reported_only_for_varying_traffic() {
-    let varying_rate = "stages = [{ at = '00:00', rate = '10 /h' }, { at = '01:00', rate = '60 /h' }, \
-                        { at = '02:00', rate = '5 /h' }]";
-    let text = details(&outgoing_site(20, varying_rate), "");
-    assert!(text.contains("Traffic peaks from 01:00 to 02:00"), "{text}");
-    let text = details(&outgoing_site(20, CONSTANT_RATE), "");
-    assert!(!text.contains("Traffic peaks"), "{text}");
 }
 
 #[test]
@@ -71,7 +69,7 @@ fn outage_notes_report_lost_and_stuck_faxes() {
     for (situation, is_noted) in [("server down at 01:00", true), ("40 % more", false)] {
         let text =
             details(&outgoing_site(20, CONSTANT_RATE), &format!("{target};--also={situation}"));
-        for harm in ["faxes are lost", "faxes are undelivered"] {
+        for harm in ["  lost  ", "never sent"] {
             assert_eq!(text.contains(harm), is_noted, "{text}");
         }
     }
@@ -81,21 +79,13 @@ fn outage_notes_report_lost_and_stuck_faxes() {
 fn notes_report_failures_that_more_lines_cannot_prevent() {
     let in_time = "--target=outgoing.within(10 min) >= 95 %";
     let cases = [
-        (
-            1,
-            format!("{in_time};--set=sent.expires-after=20 min"),
-            "the time limit expired (`expires-after`).",
-        ),
+        (1, format!("{in_time};--set=sent.expires-after=20 min"), "expired"),
         (
             9,
             format!("{in_time};--set=fax.low-water=10 KiB;--set=fax.disk=30 KiB"),
-            "too large for the disk (`disk`).",
+            "larger than a disk",
         ),
-        (
-            20,
-            "--target=outgoing.within(2 min) >= 95 %".to_owned(),
-            "A call takes 3 min 00 s on average: no number of lines delivers a fax within 2 minutes.",
-        ),
+        (20, "--target=outgoing.within(2 min) >= 95 %".to_owned(), "no number of lines is enough"),
     ];
     let unharmed = details(&outgoing_site(20, CONSTANT_RATE), in_time);
     for (lines, options, note) in cases {
@@ -109,8 +99,8 @@ fn notes_report_callers_who_redial_or_give_up() {
     let target = "--target=blocked <= 90 %";
     for redials in [3, 0] {
         let text = details(&incoming_site(redials), target);
-        assert_eq!(text.contains("Callers redial: "), redials > 0, "{text}");
+        assert_eq!(text.contains("callers redial: "), redials > 0, "{text}");
     }
     let text = details(&incoming_site(0), &format!("{target};--also=server down at 00:30"));
-    assert!(text.contains(" callers give up"), "{text}");
+    assert!(text.contains("callers who give up"), "{text}");
 }

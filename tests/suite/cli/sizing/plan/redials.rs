@@ -26,18 +26,17 @@ fn plan_suggests_calls_busy_when_callers_redial() {
     let dir = TestDir::new(TWO_CALLERS).with_details();
     let plan = ["plan", "office.toml", "--choose", "fax.lines=1..2", "--target"];
     let plan_for = |target| dir.run(plan.into_iter().chain([target])).expect_success();
-    let expected = "\nCallers redial: with fax.lines = 1, 75.0 % of calls get a busy signal, 3 of 4 per run. \
-                To limit busy signals, use --target \"calls.busy < 60 %\".\n";
+    let expected = "75 % of calls get a busy signal (`calls.busy`).";
     let text = plan_for("blocked < 60 %");
     assert!(text.contains(expected), "{text}");
     let text = plan_for("calls.busy < 60 %");
-    assert!(text.contains("\nfax.lines = 2 ") && !text.contains("Callers"), "{text}");
+    assert!(text.starts_with("fax.lines = 2 ") && !text.contains("callers redial"), "{text}");
     // The prefix `in` restricts a metric to the traffic source of that name.
     let text = plan_for("in.blocked < 60 %");
-    assert!(text.contains(" --target \"in.calls.busy < 60 %\"."), "{text}");
+    assert!(text.contains("(`in.calls.busy`)"), "{text}");
     let no_redials = [plan.as_slice(), &["blocked < 60 %", "--set", "in.redials=0"]].concat();
     let text = dir.run(no_redials).expect_success();
-    assert!(!text.contains("Callers"), "{text}");
+    assert!(!text.contains("callers redial"), "{text}");
 }
 
 #[test]
@@ -61,6 +60,6 @@ fn erlang_formula_sizes_trunk_channels() {
     let plan = ["plan", "office.toml", "--choose", "sip.channels=16..20", "--target"];
     let options = ["calls.busy < 90 %", "--set", "fax.lines=99", "--replications", "10"];
     let text = dir.run(plan.into_iter().chain(options)).expect_success();
-    assert!(text.contains("\nErlang B, all traffic of sip "), "{text}");
-    assert!(text.contains(" channels\n") && !text.contains(" lines\n"), "{text}");
+    // 10 erlangs on 2 channels block 82 % of the calls, and on 1 channel 91 %.
+    assert!(text.replace('\n', " ").contains("Erlang B gives 2 channels"), "{text}");
 }

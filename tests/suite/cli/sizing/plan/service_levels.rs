@@ -130,8 +130,8 @@ fn plan_names_the_batch_that_decides_the_size_and_its_advice_works() {
     let dir = TestDir::new(NIGHT_BATCH);
     let command = format!("plan office.toml {}", few_runs(15));
     let text = dir.faxsim(&command).expect_success();
-    assert!(text.contains("\nThe batch statements decides the size"), "{text}");
-    let sentence = text.lines().find(|line| line.contains("[[traffic]]")).unwrap();
+    assert!(text.contains("The batch statements decides the size"), "{text}");
+    let sentence = text.split_once("[[traffic]]").unwrap().1.split("\n\n").next().unwrap();
     let line = sentence.split('`').skip(1).step_by(2).collect::<Vec<_>>().join("\n");
     let before = dir.faxsim(&format!("{command} --json")).json();
     let after =

@@ -48,11 +48,9 @@ fn lost_faxes_miss_the_incoming_target_and_unreadable_ones_are_named() {
         let failover = run(&dir, "failover", &format!("--part={part};{runs}"));
         let plan = run(&dir, "plan", &format!("--also={part} down at 02:00 for 1 h;{runs}"));
         for output in [failover, plan] {
-            let (verdict, _) = output.stdout.split_once("\n\n").unwrap();
-            // The verdict of a plan that misses its target gives the cause, and the count follows.
-            let has_cause =
-                verdict.contains("exist only on") && output.stdout.contains("faxes are lost");
-            assert!(output.code == code && (verdict.contains(harm) || has_cause), "{output:?}");
+            let answer = output.stdout.split("\n==").next().unwrap();
+            let has_cause = answer.contains("exist only on") && output.stdout.contains("  lost");
+            assert!(output.code == code && (answer.contains(harm) || has_cause), "{output:?}");
         }
     }
 }
@@ -175,7 +173,10 @@ fn report_changes_neither_the_search_nor_its_text() {
     for choose in first_if_quick(1, ["--choose=fax.lines=1..8", "--choose=load=2,1,0.5"]) {
         let options = [choose, &format!("{choose};--report=page;--force")];
         let [without_page, reported] = options.map(|options| plan(options).expect_success());
-        assert!(reported.starts_with(&without_page), "{without_page}\n{reported}");
+        // The next step names the proposed file.
+        let [answer, reported] =
+            [&without_page, &reported].map(|text| text.split("For `faxsim test`").next().unwrap());
+        assert!(answer == reported, "{without_page}\n{reported}");
     }
     let found = plan("--choose=fax.lines=1..8;--report=page;--force;--json").json();
     assert!(found["search"]["enough"] == "4" && found["situations"][0]["needed"]["enough"] == 4);
@@ -241,7 +242,7 @@ fn a_deadline_may_be_longer_than_the_run() {
 
 #[test]
 #[ignore = "simulates whole searches"]
-fn callers_who_do_not_redial_are_named_as_the_cause() {
+fn no_size_makes_up_for_dropped_callers_who_do_not_redial() {
     let dir = TestDir::new(
         "policy = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 12 }\n\
          clients.desk.server = 'fax1'\ndocuments.long = { pages = ['itu1'], holding-time = '5 min' }\n\
@@ -253,7 +254,10 @@ fn callers_who_do_not_redial_are_named_as_the_cause() {
         "--set=faults=[{ part = 'fax1', at = '1 h', repair-after = '10 min' }]",
     ] {
         let text = run(&dir, "plan", &format!("{outage};{runs}")).stdout;
-        assert!(text.lines().next().unwrap().contains("`redials`"), "{text}");
+        assert!(
+            text.contains("no number of lines") && text.contains("callers who give up"),
+            "{text}"
+        );
         let text =
             run(&dir, "plan", &format!("{outage};{runs};--set=in.redials=3")).expect_success();
         assert!(text.starts_with("12 lines per server are enough"), "{text}");
@@ -280,7 +284,7 @@ fn plan_names_the_service_check_where_that_is_enough() {
             few_runs(20)
         );
         let text = run(&dir, "plan", &options).stdout;
-        assert!(text.lines().next().unwrap().contains("health-check"), "{text}");
+        assert!(text.contains("`--set health-check=service`"), "{text}");
         run(&dir, "plan", &format!("{options};--set=health-check=service")).expect_success();
     }
 }
