@@ -62,7 +62,9 @@ impl<'c, 'r, E: From<CandidateError>> PlanJudge<'c, 'r, E> {
     ) -> Result<Vec<Situation>, CandidateError> {
         let mut situations = self.candidates.situations(design, condition)?;
         for &(_, target) in self.excused.iter().filter(|(row, _)| *row == condition) {
-            situations.iter_mut().for_each(|situation| situation.excuse(target));
+            for situation in &mut situations {
+                situation.excuse(target);
+            }
         }
         Ok(situations)
     }

@@ -149,7 +149,7 @@ fn shortages(site: &LoadedScenario) -> Vec<Suspect> {
         let id = TrunkId::from(index);
         let limit = match (scenario.call_limits(id).max_call_time, scenario.trunk_errors(id)) {
             (_, Some(_)) => Limit::TrunkErrors,
-            (Some(_), None) => Limit::CallTimeLimit,
+            (Some(_), None) => Limit::CallDuration,
             (None, None) => continue,
         };
         let change = change_of(site, &[Action::T38Redundancy(trunk.name.clone())], &[]);

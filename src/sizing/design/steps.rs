@@ -114,7 +114,7 @@ impl Search<'_, '_> {
                 candidate.structure.actions.iter().filter_map(|action| action.new_part());
             let model = new_parts
                 .filter_map(|part| Some(part.model.clone() + name.strip_prefix(&part.name)?))
-                .last();
+                .next_back();
             let impact = self.original_impact(Some(model.as_ref().unwrap_or(name)));
             let time = impact.and_then(|impact| self.screener.time_of(impact.outage)).unwrap_or(0);
             cases.push(Case { failure: Some(name.clone()), trial: Trial::Screening(time) });

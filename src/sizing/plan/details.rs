@@ -51,7 +51,7 @@ impl<'a> PlanSearch<'a> {
         self.runs.budget.start_advice();
         match self.batch_advice(plan) {
             Err(AnalysisError::Incomplete(_)) if self.runs.budget.is_spent() => {
-                plan.is_cut_short = true
+                plan.is_cut_short = true;
             }
             advice => plan.batch_advice = advice?,
         }

@@ -149,18 +149,18 @@ fn parse_axes(
     site: &LoadedScenario,
     monitor: &dyn Monitor,
 ) -> Result<Vec<Axis>, AnalysisError> {
-    let mut axes: Vec<Axis> = Vec::new();
+    let mut ranges: Vec<Axis> = Vec::new();
     for text in &request.choose {
         let axis = Axis::parse(text)
             .map_err(|message| invalid(format_args!("--choose {text}: {message}")))?;
-        if axes.iter().any(|earlier| earlier.path == axis.path) {
+        if ranges.iter().any(|earlier| earlier.path == axis.path) {
             return Err(invalid(format_args!("--choose {} is given twice; keep one", axis.path)));
         }
-        axes.push(axis);
+        ranges.push(axis);
     }
-    let chooses_reservation = axes.iter().any(|axis| axis.path.ends_with("-only"));
-    let is_grid = axes.len() > 1;
-    for axis in &mut axes {
+    let chooses_reservation = ranges.iter().any(|axis| axis.path.ends_with("-only"));
+    let is_grid = ranges.len() > 1;
+    for axis in &mut ranges {
         let resource = SizedResource::from_axis(site, axis);
         if is_grid || resource.is_some() {
             sort_numbers(axis);
@@ -169,13 +169,14 @@ fn parse_axes(
             skip_sizes_below_reservation(axis, &resource, site, monitor);
         }
     }
-    let designs = axes.iter().fold(1_usize, |count, axis| count.saturating_mul(axis.values.len()));
+    let designs =
+        ranges.iter().fold(1_usize, |count, axis| count.saturating_mul(axis.values.len()));
     if designs > MAX_DESIGNS {
         return Err(invalid(format_args!(
             "the --choose options make more than {MAX_DESIGNS} designs; narrow a range, or give it a step as in 10..100:5"
         )));
     }
-    Ok(axes)
+    Ok(ranges)
 }
 
 /// Sorts the values of `axis` and removes duplicates, if all are plain numbers. Other values stay in the order given.

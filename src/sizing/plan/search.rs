@@ -15,7 +15,7 @@ use crate::sizing::design::{PlanDesigner, find_bottlenecks, resizing_changes};
 use crate::sizing::report::failover::set_options;
 use crate::sizing::report::plan::describe_present;
 use crate::sizing::results::design::Design;
-use crate::sizing::results::plan::{Choice, Condition, Plan, ShownDesign, Sizes};
+use crate::sizing::results::plan::{Choice, Condition, Plan, Row, ShownDesign, Sizes};
 use crate::sizing::results::proposal::{Change, ChangeKind};
 
 /// The judge of a plan, whose runs come from its budget.
@@ -41,7 +41,7 @@ impl<'a> PlanSearch<'a> {
     /// Returns the plan without its details.
     pub(super) fn answer(&self, judge: &mut Judge<'a, '_>) -> Result<Plan, AnalysisError> {
         let Question { prices, listing, .. } = *self.question;
-        let mut plan = Plan { prices, listing, ..self.candidates().empty_plan() };
+        let mut plan = Plan { listing, prices, ..self.candidates().empty_plan() };
         question::validate(self.candidates(), &plan)?;
         self.judge_present(judge, &mut plan)?;
         if plan.present_verdict() == Some(TargetVerdict::No) {
@@ -267,7 +267,7 @@ impl<'a> PlanSearch<'a> {
                 assessment.verdict = verdict.unwrap_or(TargetVerdict::Undecided);
             }
         }
-        rest.rows.retain(|row| row.is_required());
+        rest.rows.retain(Row::is_required);
         if rest.rows.is_empty() {
             return Ok(None);
         }

@@ -296,7 +296,7 @@ pub(crate) enum Limit {
     /// Faxes have no second copy, and wait or are lost when their server fails.
     SingleCopy,
     TrunkErrors,
-    CallTimeLimit,
+    CallDuration,
     CallRate,
     /// Remote fax machines are busy or do not answer.
     Destinations,

@@ -321,7 +321,7 @@ fn bottleneck_json(bottleneck: &Bottleneck) -> BottleneckJson {
         Limit::SecondCopy => "second_copy",
         Limit::SingleCopy => "single_copy",
         Limit::TrunkErrors => "trunk_errors",
-        Limit::CallTimeLimit => "call_time_limit",
+        Limit::CallDuration => "call_time_limit",
         Limit::CallRate => "call_rate_limit",
         Limit::Destinations => "destinations",
         Limit::Delay(category) => {

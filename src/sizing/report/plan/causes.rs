@@ -69,7 +69,7 @@ fn describe(Bottleneck { limit, part: component, .. }: &Bottleneck) -> String {
         }
         Limit::SingleCopy => "faxes exist only on the failed server".to_owned(),
         Limit::TrunkErrors => format!("noise or packet loss on {part} drops calls"),
-        Limit::CallTimeLimit => format!("{part} cuts calls at its time limit (`max-call-time`)"),
+        Limit::CallDuration => format!("{part} cuts calls at its time limit (`max-call-time`)"),
         Limit::CallRate => format!("the limit on new calls of {part} is the bottleneck"),
         Limit::Destinations => "destinations are busy, do not answer or drop the call".to_owned(),
         Limit::Delay(cause) => format!("the main delay comes from {}", cause.description()),

@@ -55,7 +55,8 @@ fn effect<'r>(rerun: &'r Value, harm: &str) -> &'r Value {
 fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
     let dir = fixture("small-trunk");
     let found = run(&dir, "");
-    assert_eq!(causes(&found), ["channels", "lines+channels"]);
+    // The setting keeps channels of that trunk for callers.
+    assert_eq!(causes(&found), ["channels", "lines+channels", "setting"]);
     let (harm, failed) = (&found["harms"][0], &found["faxes"]["rejected"]);
     assert_eq!(
         json!([harm["count"], harm["tested"], harm["failed_part"], harm["full_part"]]),

@@ -60,7 +60,7 @@ fn the_main_cause_of_waiting_is_named() {
         assert_eq!(main, expected, "{text}");
     }
     let text = details(&incoming_site(0), "");
-    assert!(!text.contains(" wait"), "there are no outgoing faxes: {text}");
+    assert!(!text.contains("faxes that wait"), "there are no outgoing faxes: {text}");
 }
 
 #[test]

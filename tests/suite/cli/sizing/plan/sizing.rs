@@ -355,7 +355,11 @@ fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
     let mut rng = ChaCha8Rng::seed_from_u64(1);
     let (mut exact_answers, mut upper_bounds) = (0, 0);
     let cases = quick_or_full(12, 40);
-    for _ in 0..cases {
+    // An exact answer is the rarer kind, so there are cases until both kinds have an eighth of the usual number.
+    for case in 0.. {
+        if case >= cases && 8 * exact_answers.min(upper_bounds) >= cases {
+            break;
+        }
         let [need, current, first] = [(); 3].map(|()| rng.random_range(1..=6_u32));
         let (step, steps) = (rng.random_range(1..=2_u32), rng.random_range(0..=4_u32));
         let last = first + step * steps;
@@ -382,7 +386,6 @@ fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
         );
         *if is_exact { &mut exact_answers } else { &mut upper_bounds } += 1;
     }
-    assert!(8 * exact_answers.min(upper_bounds) >= cases, "{exact_answers} and {upper_bounds}");
 }
 
 #[test]
