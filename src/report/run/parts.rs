@@ -33,7 +33,7 @@ pub(super) fn table(record: &Record, metrics: &RunMetrics, limit: usize) -> Tabl
             u64::from(trunk.channels).into(),
             Cell::gauge(utilisation),
         ];
-        cells.resize(7, Cell::default());
+        cells.resize(6, Cell::default());
         cells.push(metrics.cell(&format!("{}.not_carried", trunk.name)));
         trunks.push(PartRow { utilisation, cells });
     }
@@ -42,16 +42,8 @@ pub(super) fn table(record: &Record, metrics: &RunMetrics, limit: usize) -> Tabl
     keep_extremes(&mut servers, limit - trunks.len());
 
     let part = if trunks.is_empty() { "server" } else { "part" };
-    let mut table = Table::new([
-        part,
-        "lines",
-        "utilisation",
-        "sent",
-        "for peers",
-        "received",
-        "missed calls",
-        "no free channel",
-    ]);
+    let mut table =
+        Table::new([part, "lines", "utilisation", "sent", "for peers", "received", "missed calls"]);
     for row in servers.into_iter().chain(trunks) {
         table.push(row.cells);
     }
