@@ -44,8 +44,8 @@ impl ComparedFile {
     pub(crate) fn changes_from(&self, first: &Self, set: &[String]) -> FileChanges {
         let own_set =
             [set, &TrafficAlignment::new(&self.loaded, &first.loaded).overrides()].concat();
-        let (before, after) =
-            (first.loaded.with_overrides(set), self.loaded.with_overrides(&own_set));
+        let before = first.loaded.with_overrides(set);
+        let after = self.loaded.with_overrides(&own_set);
         let before = before.as_ref().unwrap_or(&first.loaded);
         after.as_ref().unwrap_or(&self.loaded).changes_from(before, [&first.name, &self.name])
     }

@@ -247,7 +247,8 @@ mod tests {
         };
         // The candidate is server 2, third in the peer list. `memory` is its free disk space, and
         // `memory_in_all` its disk size.
-        let (memory, memory_in_all) = (Bytes::new(70), Bytes::new(100));
+        let memory = Bytes::new(70);
+        let memory_in_all = Bytes::new(100);
         let free = FreeCapacity {
             memory,
             memory_in_all,

@@ -151,14 +151,16 @@ impl Expression {
                 Instruction::Negate => pop().saturating_neg(),
                 Instruction::Not => i64::from(pop() == 0),
                 Instruction::Binary(operator) => {
-                    let (right, left) = (pop(), pop());
+                    let right = pop();
+                    let left = pop();
                     if operator == Operator::Divide {
                         on_division(left, right);
                     }
                     operator.apply(left, right)
                 }
                 Instruction::IfElse => {
-                    let (otherwise, then) = (pop(), pop());
+                    let otherwise = pop();
+                    let then = pop();
                     if pop() == 0 { otherwise } else { then }
                 }
             };

@@ -581,7 +581,8 @@ impl Output {
 
     /// Delivers a decoded image to its client.
     pub(crate) const fn deliver_image(client: ClientId, job: JobId) -> Self {
-        let (request, header) = (Request::Keep(client), Header::of_client(client));
+        let request = Request::Keep(client);
+        let header = Header::of_client(client);
         Self::notify(client, Message::Image { job, request, header })
     }
 

@@ -159,7 +159,8 @@ mod tests {
         fn behaves_like_a_btree_map(
             steps in prop::collection::vec((any::<bool>(), 0..40_u32, any::<u8>()), 1..200),
         ) {
-            let (mut table, mut map) = (JobTable::default(), BTreeMap::new());
+            let mut table = JobTable::default();
+            let mut map = BTreeMap::new();
             for (is_insert, id, value) in steps {
                 let id = JobId(id);
                 if is_insert {

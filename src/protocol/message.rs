@@ -133,7 +133,9 @@ pub struct Header {
 impl Header {
     /// Returns the default header for a transfer between a server and a client or fax machine.
     pub const fn of_client(client: ClientId) -> Self {
-        let (purpose, handling, term) = (HandoverPurpose::Help, JobOptions::PLAIN, Term::NONE);
+        let purpose = HandoverPurpose::Help;
+        let handling = JobOptions::PLAIN;
+        let term = Term::NONE;
         Self { client, round: 0, purpose, handling, term }
     }
 

@@ -97,7 +97,8 @@ impl Policy {
             }
             _ => (None, 1, false, true),
         };
-        let (is_hardened, load_sharing) = (heartbeat.is_some(), self.load_sharing());
+        let is_hardened = heartbeat.is_some();
+        let load_sharing = self.load_sharing();
         Assumptions {
             sessions_tell: !is_from_patent,
             clients_know_jobs: !is_from_patent,

@@ -376,7 +376,8 @@ mod tests {
 
     /// Returns the capacity of a server whose disk holds 100 bytes.
     const fn capacity(free_space: u64, idle_lines: u32, total_lines: u32) -> FreeCapacity {
-        let (free_space, disk_size) = (Bytes::new(free_space), Bytes::new(100));
+        let free_space = Bytes::new(free_space);
+        let disk_size = Bytes::new(100);
         FreeCapacity {
             memory: free_space,
             memory_in_all: disk_size,

@@ -69,7 +69,8 @@ impl Grouping {
     pub(crate) fn new(plan: &StudyPlan, focus: &Focus) -> Self {
         let (mut keys, choices): (Vec<_>, Vec<_>) =
             plan.varied().into_iter().partition(|key| focus.is_condition(key));
-        let (has_conditions, sweep) = (!keys.is_empty(), Sweep::by_default(plan, focus));
+        let has_conditions = !keys.is_empty();
+        let sweep = Sweep::by_default(plan, focus);
         if keys.is_empty() || choices.is_empty() {
             keys = sweep.iter().map(|sweep| sweep.axis.path.as_str()).collect();
         }
@@ -89,9 +90,11 @@ impl Grouping {
 
 /// Returns, for each variation, the part of its name that sets `keys`, and the rest.
 fn split_names(plan: &StudyPlan, keys: &[&str]) -> (Vec<String>, Vec<String>) {
-    let (mut settings, mut remainders) = (Vec::new(), Vec::new());
+    let mut settings = Vec::new();
+    let mut remainders = Vec::new();
     for variation in &plan.variations {
-        let (mut own, mut others) = (Vec::new(), Vec::new());
+        let mut own = Vec::new();
+        let mut others = Vec::new();
         for (key, value) in variation.varied() {
             let parts = if keys.contains(&key) { &mut own } else { &mut others };
             parts.push(format!("{key}={value}"));

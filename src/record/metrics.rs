@@ -578,7 +578,8 @@ impl Results {
 }
 
 fn collect_values(record: &Record, wanted: Option<&[&str]>) -> Vec<MetricValue> {
-    let (mut values, mut name) = (Vec::new(), String::new());
+    let mut values = Vec::new();
+    let mut name = String::new();
     let mut sorted = wanted.unwrap_or_default().to_vec();
     sorted.sort_unstable();
     let wanted = wanted.map(|_| &sorted[..]);

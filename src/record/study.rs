@@ -143,7 +143,8 @@ pub(crate) struct SweepAxis {
 impl SweepAxis {
     /// Reads `texts` as numbers in one unit, in any order.
     pub(super) fn parse(path: &str, texts: &[&str]) -> Option<Self> {
-        let (mut values, mut common_unit) = (Vec::new(), None);
+        let mut values = Vec::new();
+        let mut common_unit = None;
         for text in texts {
             let unit = text.trim_start_matches(|symbol: char| {
                 symbol.is_ascii_digit() || ".-".contains(symbol)

@@ -51,8 +51,8 @@ impl Add for BusyCallCounts {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        let [busy_signals, attempts] =
-            [self.busy_signals + other.busy_signals, self.attempts + other.attempts];
+        let busy_signals = self.busy_signals + other.busy_signals;
+        let attempts = self.attempts + other.attempts;
         Self { busy_signals, attempts, runs: self.runs + other.runs }
     }
 }

@@ -126,9 +126,12 @@ pub(crate) fn precise_span(seconds: f64) -> String {
 /// Formats the time since the start of the run as `hh:mm:ss.mmm`.
 pub(crate) fn instant(at: Time) -> String {
     let millis = at.as_nanos() / 1_000_000;
-    let (seconds, millis) = (millis / 1_000, millis % 1_000);
-    let (minutes, seconds) = (seconds / 60, seconds % 60);
-    let (hours, minutes) = (minutes / 60, minutes % 60);
+    let seconds = millis / 1_000;
+    let millis = millis % 1_000;
+    let minutes = seconds / 60;
+    let seconds = seconds % 60;
+    let hours = minutes / 60;
+    let minutes = minutes % 60;
     format!("{hours:02}:{minutes:02}:{seconds:02}.{millis:03}")
 }
 
@@ -163,7 +166,8 @@ pub(crate) fn availability(fraction: f64) -> String {
 /// Formats a size in bytes to three significant digits, with a binary unit.
 pub(crate) fn bytes(bytes: f64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
-    let (mut size, mut unit_index) = (bytes, 0);
+    let mut size = bytes;
+    let mut unit_index = 0;
     while size >= 999.5 && unit_index + 1 < UNITS.len() {
         size /= 1_024.0;
         unit_index += 1;

@@ -34,7 +34,8 @@ pub(crate) fn annotations(checks: &[CheckRecord]) -> String {
 
 fn annotation(check: &CheckRecord) -> String {
     let CheckRecord { file, line, name, verdict, report, .. } = check;
-    let (file, line) = (escape_property(file), line.unwrap_or(1));
+    let file = escape_property(file);
+    let line = line.unwrap_or(1);
     let title = escape_property(&format!("{}: {name}", verdict.word()));
     format!("::error file={file},line={line},title={title}::{}\n", escape_data(report.trim_end()))
 }

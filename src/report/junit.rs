@@ -26,7 +26,8 @@ pub(crate) fn xml_with_times(
         let file = escape_attribute(&suite[0].file);
         let (suite_times, rest) = remaining_times.split_at(suite.len().min(remaining_times.len()));
         remaining_times = rest;
-        let (counts, time) = (count_attributes(suite), time_attribute(suite_times));
+        let counts = count_attributes(suite);
+        let time = time_attribute(suite_times);
         writeln!(
             out,
             "    <testsuite name=\"{file}\" file=\"{file}\" skipped=\"0\" {counts}{time}>"
@@ -58,7 +59,8 @@ fn write_test_case(check: &CheckRecord, times: &[Duration], out: &mut String) ->
         time_attribute(times)
     )?;
     let Some(element) = result_element(check.verdict) else { return writeln!(out, "/>") };
-    let (observed, kind) = (escape_attribute(&check.seen), check.verdict.word());
+    let observed = escape_attribute(&check.seen);
+    let kind = check.verdict.word();
     let report = format::escape_xml(&check.report);
     writeln!(out, ">")?;
     writeln!(

@@ -84,7 +84,9 @@ fn sample_record() -> crate::record::Record {
         BridgeRecord, JobCounts, LanRecord, Record, ServersUp, ServiceLevel, TakeoverCount,
         TimeStats, TimesByDirection, TrafficRecord,
     };
-    let (sd, min, max) = (10.0, 40.0, 60.0);
+    let sd = 10.0;
+    let min = 40.0;
+    let max = 60.0;
     let times = TimeStats { count: 2, mean: 50.0, sd, min, p50: 40.0, p95: 60.0, p99: 60.0, max };
     Record {
         title: "Sample".to_owned(),

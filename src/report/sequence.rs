@@ -100,8 +100,10 @@ impl TextChart {
     /// Renders an arrow between the lifelines with indices `from` and `to`.
     pub(crate) fn row(&self, from: usize, to: usize, arrow: &Arrow<'_>) -> String {
         let mut row = self.blank_row(arrow.at);
-        let (from_column, to_column) = (self.lifeline_columns[from], self.lifeline_columns[to]);
-        let (left, right) = (from_column.min(to_column), from_column.max(to_column));
+        let from_column = self.lifeline_columns[from];
+        let to_column = self.lifeline_columns[to];
+        let left = from_column.min(to_column);
+        let right = from_column.max(to_column);
         let middle = usize::midpoint(left, right);
         let stroke = stroke(arrow.double);
         // The first value is whether the arrow points to the right.
@@ -266,7 +268,8 @@ mod tests {
             names in prop::collection::vec("[a-zö]{1,20}", 2..8),
             (from, to) in (0_usize..8, 0_usize..8),
         ) {
-            let (from, to) = (from % names.len(), to % names.len());
+            let from = from % names.len();
+            let to = to % names.len();
             prop_assume!(from != to);
             let chart = TextChart::new(names.clone(), 1);
             let header = chart.head();

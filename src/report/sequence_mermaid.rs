@@ -78,11 +78,13 @@ mod tests {
     #[test]
     fn arrow_style_shows_medium_and_loss() {
         let arrow = |pstn, end| {
-            let (at, words) = (Some(Timestamp::Step(1)), "a; b".to_owned());
+            let at = Some(Timestamp::Step(1));
+            let words = "a; b".to_owned();
             Row::Arrow(Arrow { at, from: 0, to: 1, letter: Some('i'), words, pstn, end })
         };
         let mark = |on, words: &str| {
-            let (at, words) = (Timestamp::Step(2), words.to_owned());
+            let at = Timestamp::Step(2);
+            let words = words.to_owned();
             Row::Mark { at, on, sign: MarkKind::News, words }
         };
         let rows = [
@@ -108,7 +110,9 @@ mod tests {
 
     #[test]
     fn output_stays_within_the_mermaid_size_limit() {
-        let (at, sign, words) = (Timestamp::Step(2), MarkKind::News, "stops".to_owned());
+        let at = Timestamp::Step(2);
+        let sign = MarkKind::News;
+        let words = "stops".to_owned();
         let row = Row::Mark { at, on: Some(0), sign, words };
         let names = ["one".to_owned()];
         // 1,700 of these rows just fit into the size limit, and 1,730 just exceed it.

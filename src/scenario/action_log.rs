@@ -208,7 +208,8 @@ impl ActionLog {
             text: text.to_owned(),
             set_options: Vec::new(),
         };
-        let (mut position, mut number) = (0, 0);
+        let mut position = 0;
+        let mut number = 0;
         let mut lines = text.split_inclusive('\n').map(|line| {
             let offset = position;
             position += line.len();
@@ -267,7 +268,8 @@ impl ActionLog {
     fn read_header<S: Section>(&self) -> Result<S::Output, ScenarioError> {
         let source = &self.source;
         let names = NameTable::collect(&self.header, CompactMap::new(), &[], source)?;
-        let (root, start) = (&self.header, Clock::default());
+        let root = &self.header;
+        let start = Clock::default();
         let reader = ScenarioReader {
             source,
             root,
@@ -377,7 +379,8 @@ impl fmt::Display for LogHeader {
 /// A selection strategy (how a server picks a peer) is appended to the name unless it is the
 /// policy's default, as in `hardened/d-peers`.
 fn format_policy(policy: &systems::Policy) -> (String, Vec<String>) {
-    let (name, defaults) = (policy.name(), policy.with_default_settings());
+    let name = policy.name();
+    let defaults = policy.with_default_settings();
     let [actual_values, default_values] = [policy, &defaults].map(systems::Policy::settings);
     let changed = actual_values.as_object().into_iter().flatten();
     let changed = changed.filter(|(key, value)| default_values.get(key) != Some(value));
@@ -473,7 +476,8 @@ call job 1   # the first
         });
         let patent =
             |choose| Policy::Patent(PatentSettings { choose, ..PatentSettings::default() });
-        let (tell_every, call_time) = (span, span);
+        let tell_every = span;
+        let call_time = span;
         let ranked = RankedSettings { tell_every, call_time, hand_over_time: span };
         let budget = LogBudget { losses: 1, disks: 2, ..parsed.budget.clone() };
         let queue = SharedQueueSettings { heartbeat: span, misses: 7, retry_after: span };

@@ -42,7 +42,8 @@ struct FileTraffic<'a> {
 impl<'a> FileTraffic<'a> {
     fn new(loaded: &'a LoadedScenario) -> Self {
         let values = loaded.effective_values();
-        let (groups, traffic) = (section(&values, "clients"), section(&values, "traffic"));
+        let groups = section(&values, "clients");
+        let traffic = section(&values, "traffic");
         let mut file = Self { loaded, clients: Vec::new(), sources: Vec::new() };
         for group in groups.keys() {
             let mut settings = section(&groups, group);
@@ -121,8 +122,10 @@ enum MatchRule {
 
 /// Maps the clients of `first` to those of `own` that send and receive the same traffic.
 fn pair_clients(own: &FileTraffic<'_>, first: &FileTraffic<'_>) -> CompactMap<String, String> {
-    let (own_roles, first_roles) = (own.roles(), first.roles());
-    let (mut unpaired, mut pairs) = (Vec::from_iter(&own.clients), CompactMap::new());
+    let own_roles = own.roles();
+    let first_roles = first.roles();
+    let mut unpaired = Vec::from_iter(&own.clients);
+    let mut pairs = CompactMap::new();
     for rule in
         [MatchRule::NameAndSettings, MatchRule::Settings, MatchRule::Name, MatchRule::UniqueName]
     {
@@ -183,7 +186,8 @@ impl<'a> TrafficAlignment<'a> {
     }
 
     fn pair_sources(&mut self) {
-        let (mut unpaired, mut counterparts) = (Vec::from_iter(&self.first.sources), Vec::new());
+        let mut unpaired = Vec::from_iter(&self.first.sources);
+        let mut counterparts = Vec::new();
         for source in &self.own.sources {
             let namesake = unpaired
                 .iter()

@@ -89,7 +89,8 @@ impl fmt::Display for Clock {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let seconds = self.since_monday.as_nanos() / Span::from_secs(1).as_nanos();
         let weekday = WEEKDAYS[(seconds / 86_400) as usize];
-        let (hour, minute) = (seconds / 3_600 % 24, seconds / 60 % 60);
+        let hour = seconds / 3_600 % 24;
+        let minute = seconds / 60 % 60;
         write!(f, "{weekday} {hour:02}:{minute:02}")?;
         if seconds.is_multiple_of(60) { Ok(()) } else { write!(f, ":{:02}", seconds % 60) }
     }

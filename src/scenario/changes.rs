@@ -34,7 +34,8 @@ impl LoadedScenario {
 
     /// Returns the value at each of `paths`, which start at the root. Defaults count as written.
     pub(crate) fn values_at(&self, paths: &[&str]) -> Vec<Option<Value>> {
-        let (root, mut values) = (Value::from(self.effective_values()), Vec::new());
+        let root = Value::from(self.effective_values());
+        let mut values = Vec::new();
         for path in paths {
             values.push(path.split('.').try_fold(root.clone(), |value, key| {
                 value.get(key).cloned().or(group_member(value.as_table()?, key))
@@ -50,7 +51,8 @@ impl LoadedScenario {
 
     /// Returns `path` with the section of the part that it starts with, as in `servers.fax.lines`.
     pub(crate) fn full_path(&self, path: &str) -> String {
-        let (root, name) = (self.effective_values(), path.split('.').next().unwrap_or(path));
+        let root = self.effective_values();
+        let name = path.split('.').next().unwrap_or(path);
         let has_part = |section: &Value| {
             section.as_table().is_some_and(|parts| {
                 parts.get(name).is_some_and(Value::is_table) || group_member(parts, name).is_some()
@@ -64,7 +66,8 @@ impl LoadedScenario {
 
     /// Returns the differences from `first`. `names` are those of `first` and of this file.
     pub(crate) fn changes_from(&self, first: &Self, names: [&str; 2]) -> FileChanges {
-        let (before, after) = (first.effective_values(), self.effective_values());
+        let before = first.effective_values();
+        let after = self.effective_values();
         let mut keys = Vec::new();
         first.collect_changes("", &before, &after, &mut keys);
         keys.retain(|change| {
@@ -79,8 +82,10 @@ impl LoadedScenario {
         }
         let same_traffic = keys.iter().all(|change| change.condition() != Some(Condition::Traffic));
         for key in ORDERED_SECTIONS {
-            let (before, after) = (section(&before, key), section(&after, key));
-            let (before, after) = (common_names(&before, &after), common_names(&after, &before));
+            let old = section(&before, key);
+            let new = section(&after, key);
+            let before = common_names(&old, &new);
+            let after = common_names(&new, &old);
             if before != after {
                 keys.push(KeyChange {
                     path: format!("order of {key}"),
@@ -147,7 +152,8 @@ impl LoadedScenario {
             let path = format!("{prefix}{key}");
             let [old, new] = [before, after]
                 .map(|table| table.get(key).cloned().or_else(|| group_member(table, key)));
-            let (old, new) = (old.as_ref(), new.as_ref());
+            let old = old.as_ref();
+            let new = new.as_ref();
             if old == new {
                 continue;
             }

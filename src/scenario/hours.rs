@@ -197,7 +197,8 @@ fn parse_days(text: &str) -> Result<Vec<u64>, String> {
         match name.split_once('-') {
             None => days.push(parse_weekday(name)?),
             Some((from, to)) => {
-                let (from, to) = (parse_weekday(from)?, parse_weekday(to)?);
+                let from = parse_weekday(from)?;
+                let to = parse_weekday(to)?;
                 days.extend((from..=if to < from { to + 7 } else { to }).map(|day| day % 7));
             }
         }
@@ -210,7 +211,8 @@ fn parse_time_range(text: &str) -> Result<(Span, Span), String> {
     let Some((from, to)) = text.split_once('-') else {
         return Err(format!("`{text}` has no end time; expected {EXAMPLE}"));
     };
-    let (from, to) = (from.trim(), to.trim());
+    let from = from.trim();
+    let to = to.trim();
     let until = if to == "24:00" { DAY } else { parse_time_of_day(to)? };
     let from = parse_time_of_day(from)?;
     if from == until {
@@ -308,9 +310,11 @@ mod tests {
         const RANGES: [(u32, u32); 5] = [(0, 1_440), (510, 1_020), (1_020, 510), (1, 2), (600, 0)];
         let name = |day: u32| NAMES[day as usize % 7];
         let range = RANGES.get(random.below(9) as usize).copied();
-        let (mut words, mut days) = (Vec::new(), Vec::new());
+        let mut words = Vec::new();
+        let mut days = Vec::new();
         for _ in 0..random.below(3).max(range.is_none().into()) {
-            let (first, further) = (random.below(7), random.below(2) * random.below(7));
+            let first = random.below(7);
+            let further = random.below(2) * random.below(7);
             days.extend((first..=first + further).map(|day| day % 7));
             words.push(match further {
                 0 => name(first).to_owned(),
@@ -355,12 +359,14 @@ mod tests {
     #[test]
     fn difference_from_hylafax_is_reported_exactly_when_a_minute_differs() {
         let mut random = RandomStreams::new(1, 0).stream("hours");
-        let (mut differing, mut coinciding) = (0, 0);
+        let mut differing = 0;
+        let mut coinciding = 0;
         for _ in 0..200 {
             let entries: Vec<_> =
                 (0..=random.below(4)).map(|_| random_entry(&mut random)).collect();
             let text = entries.iter().map(|it| it.text.as_str()).collect::<Vec<_>>().join(", ");
-            let (ours, theirs) = (shared_mask(&entries), standalone_mask(&entries));
+            let ours = shared_mask(&entries);
+            let theirs = standalone_mask(&entries);
             assert!(minute_mask(&text) == ours, "{text}");
             let readings = hylafax_difference(&text);
             assert_eq!(readings.is_some(), ours != theirs, "{text}");

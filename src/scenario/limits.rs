@@ -115,7 +115,8 @@ impl Limit {
 
 /// Checks the size that `root` will have once its groups are expanded.
 pub(super) fn check_groups(root: &Table, source: &ScenarioSource) -> Result<(), ScenarioError> {
-    let (mut tables, mut values) = (0, 0);
+    let mut tables = 0;
+    let mut values = 0;
     for size in groups::expanded_sizes(root) {
         tables += size.copies;
         values += size.copies * size.values;

@@ -69,7 +69,8 @@ impl NetworkGraph {
     }
 
     fn build(loaded: &LoadedScenario, likeness: Likeness) -> Self {
-        let (scenario, (root, _)) = (&loaded.scenario, groups::expand(loaded.root()));
+        let scenario = &loaded.scenario;
+        let (root, _) = groups::expand(loaded.root());
         let mut graph = Self { likeness, ..Self::default() };
         let mut entities = Vec::new();
         for kind in KINDS {
@@ -200,7 +201,8 @@ impl NetworkGraph {
     /// Gives each node a colour that depends only on its label and its surroundings (colour
     /// refinement). The colours merely order the nodes, so a hash collision does no harm.
     fn refine(&self, labels: &[u64]) -> Vec<u64> {
-        let (mut colours, mut colour_count) = (labels.to_vec(), 0);
+        let mut colours = labels.to_vec();
+        let mut colour_count = 0;
         loop {
             let mut next: Vec<_> = colours.iter().map(|&colour| mix(colour, 0)).collect();
             for &(from, label, to) in &self.edges {
@@ -250,7 +252,8 @@ impl Scenario {
         self.bridges.iter().any(|bridge| {
             let first = bridge.joins[0].id().index();
             bridge.joins[1..].iter().any(|lan| {
-                let (kept, merged) = (segments[first], segments[lan.id().index()]);
+                let kept = segments[first];
+                let merged = segments[lan.id().index()];
                 segments.iter_mut().filter(|it| **it == merged).for_each(|it| *it = kept);
                 kept == merged
             })

@@ -149,7 +149,8 @@ mod tests {
     #[test]
     fn variants_share_the_logs_of_their_file_but_a_new_load_reads_them_again() {
         let folder = tempfile::tempdir().unwrap();
-        let (path, log) = (folder.path().join("site.toml"), folder.path().join("a.csv"));
+        let path = folder.path().join("site.toml");
+        let log = folder.path().join("a.csv");
         let text = "servers.fax = {}\ntraffic = [{ name = 'calls', log = 'a.csv' }]";
         fs::write(&log, "start,direction,duration,pages\n2026-03-02 09:00:00,outbound,60,2\n")
             .unwrap();

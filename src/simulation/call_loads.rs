@@ -145,7 +145,9 @@ impl CallLoad {
         } else {
             max_attempts
         };
-        let (mut low, mut high, mut share) = (1.0, max_attempts, 0.0);
+        let mut low = 1.0;
+        let mut high = max_attempts;
+        let mut share = 0.0;
         for _ in 0..ITERATIONS {
             let attempts = f64::midpoint(low, high);
             let busy = overflow_fraction(lines as usize, self.erlangs * attempts + other_erlangs);

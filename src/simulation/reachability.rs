@@ -117,7 +117,8 @@ impl<'s> ServiceModel<'s> {
         let policy = scenario.policy_named(scenario.policy).expect("the policy was validated");
         let assumptions = policy.assumptions();
         let mut demands = CompactMap::new();
-        let (mut volumes, mut outbound_lifetime) = ([0.0; 3], Span::ZERO);
+        let mut volumes = [0.0; 3];
+        let mut outbound_lifetime = Span::ZERO;
         for (traffic, faxes) in active_traffic(scenario) {
             for_each_demand(scenario, traffic, &mut |demand, fraction| {
                 if let Demand::Outgoing(..) = demand {
@@ -193,7 +194,8 @@ impl<'s> ServiceModel<'s> {
         // Both sums add the same terms if all faxes get through, so the quotient is exactly 1.
         let mut sums = [(0.0, 0.0); 3];
         for demands in self.demands.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
-            let (((channels, _), _), pool_share) = (&demands[0], OnceCell::new());
+            let ((channels, _), _) = &demands[0];
+            let pool_share = OnceCell::new();
             let state = NetworkState {
                 model: self,
                 down,
@@ -432,7 +434,8 @@ fn for_each_demand<'s>(
         }
         (_, Some(Route::ToAll(service, from, to))) => {
             let senders_by_lan = by_lan(from);
-            let (mut remote_share, mut board_share) = (0.0, 0.0);
+            let mut remote_share = 0.0;
+            let mut board_share = 0.0;
             for recipient in to {
                 match *recipient {
                     Endpoint::Facsimile(_) => remote_share += share(to.len()),

@@ -90,7 +90,9 @@ impl Core<'_, '_> {
             Direction::Internal => Request::Keep(job.client),
             Direction::Outgoing | Direction::Incoming => Request::Send(job.facsimile),
         };
-        let (client, sender, options) = (job.client, job.sender, job.options);
+        let client = job.client;
+        let sender = job.sender;
+        let options = job.options;
         let bytes = job.raw_size(&self.context.scenario.documents);
         if bytes > self.servers.max_document_size(&self.context, server) {
             self.faxes.set_failure_reason(id, FailureReason::TooLarge);
@@ -296,7 +298,8 @@ impl Core<'_, '_> {
         if self.start_turnaround_before_dial(server, job, batch) {
             return;
         }
-        let (call_id, now) = (self.telephony.next_call_id(), self.context.now);
+        let call_id = self.telephony.next_call_id();
+        let now = self.context.now;
         let line = self.servers[server]
             .lines
             .seize_idle(now, call_id)
@@ -314,7 +317,9 @@ impl Core<'_, '_> {
         if fax.dials == 0
             && let Some(ready_at) = fax.ready_at
         {
-            let (counted, flow, waited) = (fax.counted, fax.flow, self.context.now.since(ready_at));
+            let counted = fax.counted;
+            let flow = fax.flow;
+            let waited = self.context.now.since(ready_at);
             self.emit_if_counted(counted, TraceEvent::FirstDialled { flow, waited });
         }
         let fax = self.faxes.get_mut(job);
@@ -351,7 +356,8 @@ impl Core<'_, '_> {
         };
         self.record_dial(server, job);
         let fax = self.faxes.get(job);
-        let (to, dial_count) = (fax.facsimile, fax.dials);
+        let to = fax.facsimile;
+        let dial_count = fax.dials;
         let spec = &self.context.scenario.facsimiles[to.index()];
         let remote = match route {
             TrunkRoute::Rejected(end) => RemoteEnd::Rejected(end),
@@ -391,7 +397,8 @@ impl Core<'_, '_> {
         match call.kind {
             CallKind::Incoming => {
                 let job = call.job();
-                let (server, client) = (call.server, self.faxes.get(job).client);
+                let server = call.server;
+                let client = self.faxes.get(job).client;
                 call.stage = CallStage::Ringing;
                 self.context.enqueue_input(server, Input::Ringing { job, client });
             }
@@ -490,7 +497,8 @@ impl Core<'_, '_> {
     /// Handles the arrival of a page at the receiving end of a call.
     pub(super) fn on_page_transmitted(&mut self, call_id: u32) {
         let call = &self.telephony[call_id];
-        let (job, server) = (call.job(), call.server);
+        let job = call.job();
+        let server = call.server;
         match call.kind {
             CallKind::Outgoing => {
                 if call.pages_confirmed + 1 == self.faxes.get(job).page_count() {
@@ -526,10 +534,12 @@ impl Core<'_, '_> {
         self.end_confirmation_wait(call_id);
         let call = &mut self.telephony[call_id];
         call.pages_confirmed += 1;
-        let (confirmation_time, disconnect_time) =
-            (call.times.confirmation(), call.times.disconnect());
-        let (kind, server, page_number, job) =
-            (call.kind, call.server, call.pages_confirmed, call.job());
+        let confirmation_time = call.times.confirmation();
+        let disconnect_time = call.times.disconnect();
+        let kind = call.kind;
+        let server = call.server;
+        let page_number = call.pages_confirmed;
+        let job = call.job();
         let fax = self.faxes.get_mut(job);
         let is_last = page_number == fax.page_count();
         match kind {
@@ -571,7 +581,8 @@ impl Core<'_, '_> {
         let job = self.faxes.get_mut(id);
         job.deliveries += 1;
         job.handled_by = sender.or(job.handled_by);
-        let (direction, is_duplicate) = (job.direction, job.deliveries > 1);
+        let direction = job.direction;
+        let is_duplicate = job.deliveries > 1;
         let latency = now.since(job.arrived);
         self.annotate(id, Annotation::Call(id, CallFact::Delivered(sender)));
         if is_duplicate {
@@ -667,7 +678,8 @@ impl Core<'_, '_> {
             return;
         }
         job.reports.push(result);
-        let (counted, is_duplicate) = (job.counted, job.reports.len() > 1);
+        let counted = job.counted;
+        let is_duplicate = job.reports.len() > 1;
         self.annotate(id, Annotation::Call(id, CallFact::Reported(result)));
         if is_duplicate {
             // `true` means that only the result is duplicated.

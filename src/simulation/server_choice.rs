@@ -97,7 +97,8 @@ impl<'r, 's> ServerChoice<'r, 's> {
     /// Returns the server that the client asks for its faxes. With failover, any server can read a
     /// shared store.
     pub(super) fn reading_server(self) -> ServerId {
-        let (context, listed) = (&self.run.context, self.listed_server(self.client));
+        let context = &self.run.context;
+        let listed = self.listed_server(self.client);
         if !(context.assumptions.has_queue && context.scenario.failover)
             || self.state_of(listed) == SeenState::Ready
         {
@@ -115,7 +116,8 @@ impl<'r, 's> ServerChoice<'r, 's> {
     /// to all servers. A standby that has taken over counts in its primary's place.
     #[inline]
     pub(super) fn listed_server(self, owner: ClientId) -> ServerId {
-        let (servers, context) = (&self.run.servers, &self.run.context);
+        let servers = &self.run.servers;
+        let context = &self.run.context;
         let listed = &context.scenario.clients[owner.index()].servers;
         let first = servers.acting_server(listed[0]);
         if self.state_of(first) == SeenState::Ready {
@@ -132,7 +134,8 @@ impl<'r, 's> ServerChoice<'r, 's> {
 
     /// Returns the server to which the client would submit job `id` now.
     pub(super) fn submission_server(self, id: JobId) -> ServerId {
-        let (run, job) = (self.run, self.run.faxes.get(id));
+        let run = self.run;
+        let job = self.run.faxes.get(id);
         if let Some(dispatcher) = run.servers.dispatcher() {
             return dispatcher.submission_server(run, job);
         }
@@ -152,7 +155,8 @@ impl<'r, 's> ServerChoice<'r, 's> {
     /// Returns `server`, unless the fax can never fit there and the server refers the client to a
     /// peer with a large enough disk.
     fn server_with_capacity(self, server: ServerId, job: &Job) -> ServerId {
-        let (servers, context) = (&self.run.servers, &self.run.context);
+        let servers = &self.run.servers;
+        let context = &self.run.context;
         if !context.assumptions.refers_clients {
             return server;
         }
@@ -171,7 +175,8 @@ impl<'r, 's> ServerChoice<'r, 's> {
     /// unreachable, while a peer of that server would accept the job.
     #[inline]
     pub(super) fn is_stranded(self, server: ServerId, id: JobId) -> bool {
-        let (servers, context) = (&self.run.servers, &self.run.context);
+        let servers = &self.run.servers;
+        let context = &self.run.context;
         let has_list = context.scenario.clients[self.client.index()].servers.len() > 1;
         let is_about_to_leave =
             (context.scenario.failover || has_list) && self.state_of(server) == SeenState::Ready;

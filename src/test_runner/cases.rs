@@ -189,7 +189,8 @@ impl TestSuite {
             if !expectation.messages.is_empty() {
                 let replications = expectation.replications;
                 let to_kind = |variant| {
-                    let (expectation, claim) = (index, 0);
+                    let expectation = index;
+                    let claim = 0;
                     CaseKind::Messages(CheckSpec {
                         expectation,
                         claim,

@@ -333,7 +333,8 @@ impl ClaimCheck<'_> {
         let (_, worst) = evaluation.worst.expect("a run has a value");
         let values: Vec<_> = runs.iter().filter_map(|run| Some(run.value(spec)?.value)).collect();
         let misses = values.iter().filter(|&&value| !claim.comparison.holds(value, claim.limit));
-        let (worst_text, count) = (format_value(claim, worst), runs.len());
+        let worst_text = format_value(claim, worst);
+        let count = runs.len();
         if values.len() == count && values.iter().all(|value| value.total_cmp(&worst).is_eq()) {
             return format!("{worst_text} in each of {count} runs");
         }
@@ -356,7 +357,8 @@ impl ClaimCheck<'_> {
         let options = suite.options(self.spec.variant);
         let policy = options.iter().find_map(|option| option.strip_prefix("policy="));
         let policy_text = policy.map_or(String::new(), |policy| format!(", under {policy}"));
-        let (condition, runs_text) = (&claim.to_string(), self.sampling.describe(count));
+        let condition = &claim.to_string();
+        let runs_text = self.sampling.describe(count);
         let mut lines = vec![
             format!("expected  {condition}{runs_text}{policy_text}"),
             format!("seen      {summary}"),

@@ -211,7 +211,8 @@ fn check_messages<'r>(
         _ if !output.has_jobs => (CheckVerdict::Vacuous, "no faxes were submitted".to_owned()),
         None => (CheckVerdict::Failed, format!("no fax has {}", expected[0])),
         Some((job, matched_count)) => {
-            let (last_matched, next) = (&expected[matched_count - 1], &expected[matched_count]);
+            let last_matched = &expected[matched_count - 1];
+            let next = &expected[matched_count];
             (
                 CheckVerdict::Failed,
                 format!("job {} has {last_matched}, and no {next} after it", job.0),

@@ -122,7 +122,8 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
     entries.stable_sort_by_key(fs::DirEntry::file_name);
     let mut scenarios = Vec::new();
     for entry in entries {
-        let (path, display_path) = (entry.path(), display_path.join(entry.file_name()));
+        let path = entry.path();
+        let display_path = display_path.join(entry.file_name());
         if is_hidden(&entry) {
             continue;
         }

@@ -89,8 +89,8 @@ impl TestSuite {
             }
         };
         let scenario = if variant.is_some() { self.scenario(variant) } else { &loaded.scenario };
-        let (policy, suffix) =
-            (scenario.configured_policy(), self.name_suffix(variant, scenario.policy));
+        let policy = scenario.configured_policy();
+        let suffix = self.name_suffix(variant, scenario.policy);
         let mut cases = Vec::new();
         if checks.invariants == Some(true) {
             let replications = loaded.scenario.expect[index].replications;
@@ -160,7 +160,8 @@ impl TestSuite {
     /// Adds a check of the protocol's own invariants for the runs that no other check of invariants
     /// covers.
     pub(super) fn add_own_invariants(&mut self) {
-        let (mut runs, mut covered) = (CompactSet::new(), CompactSet::new());
+        let mut runs = CompactSet::new();
+        let mut covered = CompactSet::new();
         for case in &self.cases {
             let Some((variant, seeds)) = runs_of(&case.kind) else { continue };
             let set =

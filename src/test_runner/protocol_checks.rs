@@ -130,8 +130,9 @@ fn check_runs(
     scope: Scope,
     runs: &[(Option<u64>, &RunOutput)],
 ) -> Result<(CaseResult, OwnMarks), TestError> {
-    let (mut marks, mut unsettled, mut excused) =
-        (OwnMarks::default(), 0, ExemptionCounts::default());
+    let mut marks = OwnMarks::default();
+    let mut unsettled = 0;
+    let mut excused = ExemptionCounts::default();
     for &(seed, output) in runs {
         let checked = output.checked.as_ref().expect("the invariants were requested for this run");
         marks.add(&checked.trial.own_marks);

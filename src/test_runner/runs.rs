@@ -422,7 +422,8 @@ fn measure_claims(
     keys: &CompactSet<ClaimKey>,
     results: &Results,
 ) -> RunOutput {
-    let (record, values) = (&results.record, results.values());
+    let record = &results.record;
+    let values = results.values();
     let mut output = RunOutput {
         seed: record.seed,
         untriggered_faults: record.untriggered_faults,

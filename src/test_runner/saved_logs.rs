@@ -40,7 +40,8 @@ fn check_search_log(
         let events = violations::search_events(&start.setting, &story);
         return Ok(violations::in_saved_log(path, &policy, violation, events));
     }
-    let (name, steps) = (policy.name(), pluralise(lines.len() as u64, "step", "steps"));
+    let name = policy.name();
+    let steps = pluralise(lines.len() as u64, "step", "steps");
     if outcome.skipped.is_empty() {
         return Ok(CaseResult::passed(format!("{steps} replayed under {name}")));
     }
@@ -98,8 +99,8 @@ fn check_fuzzing_log(
         }
         let trial = trial::run(&saved.network, &plan)?;
         if let Some(violation) = trial.broken.clone() {
-            let (network, run) =
-                ((&saved.network, &saved.overrides[..]), Counterexample { plan, trial });
+            let network = (&saved.network, &saved.overrides[..]);
+            let run = Counterexample { plan, trial };
             let result =
                 violations::in_fuzzed_run(host, network, run, &violation, &should_continue)?;
             return Ok(CaseResult { summary: format!("{summary}: {}", result.summary), ..result });

@@ -38,7 +38,8 @@ fn story_options(policy: &Policy) -> &'static str {
 }
 
 fn replay_line(log: &Path, policy: &Policy) -> String {
-    let (command, log) = (format::command("replay"), format::path_argument(log));
+    let command = format::command("replay");
+    let log = format::path_argument(log);
     format!("replay    {command} {log} {}", story_options(policy))
 }
 

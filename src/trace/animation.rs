@@ -83,7 +83,8 @@ pub(crate) fn animate(
     if recording.transfers.is_empty() {
         return Ok(None);
     }
-    let (count, max) = (recording.transfers.len(), animation::MAX_TRANSFERS);
+    let count = recording.transfers.len();
+    let max = animation::MAX_TRANSFERS;
     let svg = animation::render_animated_svg(&recording)
         .ok_or(TraceError::TooManyMessages { count, max })?;
     Ok(Some(AnimatedSvg { transfer_count: count as u64, svg }))
@@ -215,7 +216,8 @@ impl<'s> AnimationRecorder<'s> {
         if self.job.is_some() && message.job() != self.job {
             return;
         }
-        let (transfer_index, via_pstn) = (self.recording.transfers.len(), medium == Medium::Pstn);
+        let transfer_index = self.recording.transfers.len();
+        let via_pstn = medium == Medium::Pstn;
         // If the receiver already has the image, only the job's metadata (its header) is sent.
         let is_document = message.is_document() && !header_only;
         let label = (!is_document).then(|| short_label(&message));
@@ -358,7 +360,9 @@ impl<'s> AnimationRecorder<'s> {
             None if lines > 0 && load.lines_busy == lines => "▲ all lines busy".into(),
             None => "".into(),
         };
-        let (at, busy, waiting) = (self.now_ms, load.lines_busy, load.waiting);
+        let at = self.now_ms;
+        let busy = load.lines_busy;
+        let waiting = load.waiting;
         let snapshots = &mut self.recording.server_states[server];
         // Keep only the last sample of each millisecond.
         snapshots.pop_if(|last| last.at == at);

@@ -158,7 +158,8 @@ pub(crate) fn of_fuzzed_run(
         _ => shrink(network, original, should_continue),
     };
     let violation = trial.broken.as_ref().unwrap_or(violation);
-    let (size, end) = (plan.actions.len(), format::span(trial.end.as_secs_f64()));
+    let size = plan.actions.len();
+    let end = format::span(trial.end.as_secs_f64());
     let title = invariants::chart_title(violation.invariant);
     let scenario = Scenario { title, ..network.apply_plan(&plan)? };
     let run = CheckedRun::new(&scenario, &trial);
@@ -167,7 +168,8 @@ pub(crate) fn of_fuzzed_run(
         None => None,
         job => draw_svg(&run, job)?.into_complete_text(),
     };
-    let (seed, comment) = (plan.seed, node_comment(&scenario.configured_policy()));
+    let seed = plan.seed;
+    let comment = node_comment(&scenario.configured_policy());
     let log = format_comment(violation) + &comment + &plan.log(network, overrides);
     let toml = comment
         + &network.text(&plan, &scenario.title)

@@ -137,7 +137,8 @@ pub(super) fn max_name_width(scenario: &Scenario) -> usize {
 
 /// Says what kind of node each of `names` is.
 pub(super) fn roles(scenario: &Scenario, names: &[String]) -> Vec<&'static str> {
-    let (sites, mut roles) = (scenario.sites(), CompactMap::new());
+    let sites = scenario.sites();
+    let mut roles = CompactMap::new();
     for (index, site) in sites.iter().enumerate() {
         roles.insert(
             &site.name,

@@ -245,7 +245,8 @@ impl<'r, 's> RowBuilder<'r, 's> {
 
 impl<'s> TraceListener<'s> for RowBuilder<'_, 's> {
     fn on_event(&mut self, notification: &TraceNotification<'s>) {
-        let (now, event) = (notification.at, &notification.event);
+        let now = notification.at;
+        let event = &notification.event;
         self.flush(Some(now));
         if matches!(event, TraceEvent::Offered { job, .. } if Some(*job) == self.job) {
             self.submitted_at.get_or_insert(now);

@@ -86,7 +86,8 @@ pub(crate) fn lines_with_steps<P: TraceSource>(
     job: Option<JobId>,
     steps: StepLog,
 ) -> Result<Vec<String>, TraceError> {
-    let (start, mut sentences) = (source.clock_start(), Vec::new());
+    let start = source.clock_start();
+    let mut sentences = Vec::new();
     let has_letters = has_letters(source.scenario());
     let mut narrator = Narrator::new(job, |at, sentence: &Sentence<'_>| {
         let order = if sentence.is_end() { Time::MAX } else { at };
@@ -97,7 +98,8 @@ pub(crate) fn lines_with_steps<P: TraceSource>(
     if narrator.finish() == 0 && job.is_some() {
         return Ok(Vec::new());
     }
-    let (mut sentences, mut lines) = (sentences.into_iter().peekable(), Vec::new());
+    let mut sentences = sentences.into_iter().peekable();
+    let mut lines = Vec::new();
     for StepNote { at, server, jobs, text } in steps.finish() {
         while let Some((_, line)) = sentences.next_if(|(order, _)| *order <= at) {
             lines.push(line);

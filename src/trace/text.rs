@@ -126,8 +126,8 @@ pub(crate) fn write_chart<P: TraceSource>(
         let at = P::position(now);
         match row {
             ChartRow::Message(departure, fate) => {
-                let (from, to) =
-                    (participants.column(departure.from), participants.column(departure.to));
+                let from = participants.column(departure.from);
+                let to = participants.column(departure.to);
                 let note = format_note(
                     &departure.message,
                     &message_label(at, departure, *fate),

@@ -228,7 +228,8 @@ mod tests {
 
     /// Returns a claim about an arbitrary dimensionless metric.
     fn claim(comparison: Comparison, limit: f64) -> MetricClaim {
-        let (measure, limit_text) = ("late".to_owned(), limit.to_string());
+        let measure = "late".to_owned();
+        let limit_text = limit.to_string();
         MetricClaim { measure, unit: "1", comparison, limit, limit_text }
     }
 

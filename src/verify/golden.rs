@@ -188,7 +188,8 @@ mod tests {
     /// at `n` nanoseconds. If `changed_event` is given, the event with that number has a different
     /// `timing` digest.
     fn run(events: u64, changed_event: Option<u64>) -> (GoldenRecord, Checkpoints) {
-        let (mut digest, mut checkpoints) = (Digest::default(), Checkpoints::default());
+        let mut digest = Digest::default();
+        let mut checkpoints = Checkpoints::default();
         for event in 1..=events {
             digest.fold(DigestLevel::Timing, if changed_event == Some(event) { 0 } else { event });
             checkpoints.after_event(Time::from_nanos(event), event, &digest);

@@ -124,7 +124,8 @@ pub(crate) fn locate_segments(
     let mut search_from = 0;
     for (index, segment) in segments.iter().enumerate() {
         let segment: Vec<_> = segment.iter().map(ToString::to_string).collect();
-        let (is_first, is_last) = (index == 0, index + 1 == segments.len());
+        let is_first = index == 0;
+        let is_last = index + 1 == segments.len();
         let is_trailing_gap = is_last && !is_first && segment.is_empty();
         let last_start = run.len().checked_sub(segment.len());
         let matches_at = |start: usize| {
@@ -156,7 +157,9 @@ fn parse_message(content: &str, comment: &str) -> Option<ExpectedMessage> {
         "pstn" => true,
         _ => return None,
     };
-    let (from, to, comment) = (from.to_owned(), to.to_owned(), comment.trim().to_owned());
+    let from = from.to_owned();
+    let to = to.to_owned();
+    let comment = comment.trim().to_owned();
     Some(ExpectedMessage { line: 0, from, to, letter, pstn, comment })
 }
 

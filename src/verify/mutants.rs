@@ -40,7 +40,9 @@ impl MutantSetup {
     pub(crate) const PAGES_PER_FAX: u32 = 1;
 
     const fn new(servers: u32, faults: u8, losses: u8) -> Self {
-        let (faxes, copies, delivery) = (1, 1, Delivery::AtLeastOnce);
+        let faxes = 1;
+        let copies = 1;
+        let delivery = Delivery::AtLeastOnce;
         Self { servers, faxes, faults, losses, copies, delivery }
     }
 
@@ -116,7 +118,9 @@ impl MutantSetup {
         let Self { servers, faxes, faults, losses, copies, delivery } = self;
         let settings = HardenedSettings { copies, delivery, mutant, ..HardenedSettings::default() };
         let policy = check::timeless(Policy::Hardened(settings).into());
-        let (disk_pages, services, reductions) = (self.disk_pages(), false, Reductions::ALL);
+        let disk_pages = self.disk_pages();
+        let services = false;
+        let reductions = Reductions::ALL;
         System { policy, servers, faxes, services, room: disk_pages, faults, losses, reductions }
     }
 }
@@ -187,10 +191,12 @@ pub(crate) fn find_in_runs(
     threads: NonZeroUsize,
     mut should_continue: impl FnMut() -> bool,
 ) -> CampaignResult {
-    let (name, overrides) = ("scenarios/office-1993.toml", scenario_overrides(mutant));
+    let name = "scenarios/office-1993.toml";
+    let overrides = scenario_overrides(mutant);
     let loaded = scenario::parse(name, SCENARIO_TEXT, &Overrides { seed: None, set: overrides });
     let network = BaseNetwork::new(name, &loaded.expect("the built-in scenario is valid"));
-    let (seed, runs) = (*seeds.start(), seeds.count() as u64);
+    let seed = *seeds.start();
+    let runs = seeds.count() as u64;
     let config = CampaignConfig { seed, runs, threads, only_first: true };
     campaign::run(&network, config, &mut |_| should_continue())
         .expect("generated plans are valid for the built-in scenario")

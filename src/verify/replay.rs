@@ -375,7 +375,9 @@ pub(crate) fn replay_and_count(
     observer: &mut impl ReplayObserver,
 ) -> (ReplayResult, ExemptionCounts) {
     let mut replayer = Replayer::new(start);
-    let (lines_taken, skipped, quiescence_actions) = (Vec::new(), Vec::new(), Vec::new());
+    let lines_taken = Vec::new();
+    let skipped = Vec::new();
+    let quiescence_actions = Vec::new();
     let mut result = ReplayResult {
         taken: lines_taken,
         of_log: 0,
@@ -392,8 +394,8 @@ pub(crate) fn replay_and_count(
         }
         for (index, line) in lines.iter().enumerate() {
             let Some(found) = replayer.find(line) else {
-                let (applied_count, suggestion) =
-                    (result.taken.len(), replayer.suggest_action(line));
+                let applied_count = result.taken.len();
+                let suggestion = replayer.suggest_action(line);
                 result.skipped.push(SkippedLine {
                     line: index,
                     after: applied_count,

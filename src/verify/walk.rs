@@ -104,7 +104,8 @@ fn walk<T>(
     next_action: impl Fn(&World, &T) -> Option<Action>,
 ) -> Option<Failure> {
     let mut world = World::new(setting);
-    let (mut log, mut quiescence_actions) = (Vec::with_capacity(steps.len()), Vec::new());
+    let mut log = Vec::with_capacity(steps.len());
+    let mut quiescence_actions = Vec::new();
     let result = steps.iter().try_for_each(|step| match next_action(&world, step) {
         Some(action) => apply_and_check(&mut world, &mut log, action),
         None => Ok(()),

@@ -59,7 +59,9 @@ impl CompareRequest {
         analysis: &Analysis,
         warm_up: Option<Span>,
     ) -> Result<Design, AnalysisError> {
-        let (files, loaded, monitor) = (&analysis.files, analysis.site(), &*analysis.store.monitor);
+        let files = &analysis.files;
+        let loaded = analysis.site();
+        let monitor = &*analysis.store.monitor;
         let mut study = loaded.scenario.study.clone();
         if let Some(baseline) = &self.baseline
             && (files.len() > 1 && self.policies.is_empty() || baseline.contains(".toml"))
@@ -331,7 +333,8 @@ impl CompareRequest {
         design: &Design,
     ) -> Result<Focus, AnalysisError> {
         let plan = &design.plan;
-        let (varied, mut x) = (plan.varied(), self.x.as_deref());
+        let varied = plan.varied();
+        let mut x = self.x.as_deref();
         if let Some(index) = x.and_then(|key| position_of_path(&varied, key)) {
             x = Some(varied[index]);
         }

@@ -30,7 +30,8 @@ pub(crate) fn voice_metrics(scenario: &Scenario) -> Vec<String> {
 
 /// Returns the `stated` targets, and the default one of each `deadline` whose source has no time limit there.
 pub(crate) fn with_deadline_targets(stated: &[String], scenario: &Scenario) -> Vec<String> {
-    let (mut targets, defaults) = (stated.to_vec(), default_targets(scenario));
+    let mut targets = stated.to_vec();
+    let defaults = default_targets(scenario);
     for traffic in scenario.active_traffic().filter(|traffic| traffic.deadline.is_some()) {
         let limits_source = |target: &&String| {
             target.trim_start().split('.').next() == Some(&traffic.name)

@@ -86,8 +86,9 @@ impl Design {
         let mut plan =
             StudyPlan { variations, policies: names, baseline, metrics: Vec::new(), batches: 1 };
         // The first variation with each file and set of servers shows which metrics there are.
-        let (mut scenarios, mut samples, mut sampled_sites) =
-            (Vec::new(), Vec::new(), CompactSet::new());
+        let mut scenarios = Vec::new();
+        let mut samples = Vec::new();
+        let mut sampled_sites = CompactSet::new();
         for (index, variation) in plan.variations.iter().enumerate() {
             let file =
                 files.iter().find(|(name, _)| files.len() > 1 && variation.file() == Some(name));

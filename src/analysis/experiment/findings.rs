@@ -125,8 +125,9 @@ impl Findings {
     /// applies to each mean individually, and to all differences jointly.
     pub(crate) fn all(&self, level: f64) -> impl Iterator<Item = Finding> {
         let StudyPlan { variations, policies, metrics, .. } = &self.plan;
-        let (variation_count, policy_count, metric_count) =
-            (variations.len(), policies.len(), metrics.len());
+        let variation_count = variations.len();
+        let policy_count = policies.len();
+        let metric_count = metrics.len();
         (0..variation_count).flat_map(move |variation| {
             (0..metric_count).flat_map(move |metric| {
                 (0..policy_count)

@@ -13,7 +13,8 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
     let mut add_transfer = |client: usize, bytes: f64| {
         let client = &scenario.clients[client];
         let server = &scenario.servers[client.servers[0].index()];
-        let (client_lan, server_lan) = (client.lan.id(), server.lan.id());
+        let client_lan = client.lan.id();
+        let server_lan = server.lan.id();
         bits[client_lan.index()] += 8.0 * bytes;
         if server_lan != client_lan {
             bits[server_lan.index()] += 8.0 * bytes;

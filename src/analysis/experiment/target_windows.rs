@@ -34,7 +34,8 @@ impl<'s> TargetWindows<'s> {
     /// Returns the hours in which the faxes of `metric` may fare worst while nothing fails. There are
     /// none if the load is constant, or for a count.
     pub(crate) fn peak_hours(&self, metric: &str) -> Vec<Window> {
-        let (scenario, run) = (self.scenario, self.scenario.measured_window());
+        let scenario = self.scenario;
+        let run = self.scenario.measured_window();
         if !is_diluted_by_time(metric) {
             return Vec::new();
         }

@@ -91,7 +91,8 @@ fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
         return None;
     }
     let mut distributions: Vec<&Distribution> = Vec::new();
-    let (mut erlang, mut calls) = (0.0, 0.0);
+    let mut erlang = 0.0;
+    let mut calls = 0.0;
     for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
         let Traffic { arrivals: Arrivals::Poisson { stages, mix, .. }, .. } = traffic else {
             return None;

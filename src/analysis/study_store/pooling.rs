@@ -183,7 +183,8 @@ impl StoredFindings {
     /// Returns the warnings that follow from the runs, rather than from the scenario.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let Self { runs, runs_without_fault, .. } = self;
-        let (mut warnings, mut unpooled) = (Vec::new(), Vec::new());
+        let mut warnings = Vec::new();
+        let mut unpooled = Vec::new();
         let metrics = &self.findings.plan().metrics;
         for (index, metric) in metrics.iter().enumerate() {
             if !self.columns.has_weight(index) && metrics::weight_of(&metric.name).is_some() {

@@ -16,7 +16,8 @@ pub(crate) fn note_draw() {
 /// be nested.
 pub(crate) fn detect<T>(work: impl FnOnce() -> T) -> (T, bool) {
     let before = HAS_DRAWN.replace(false);
-    let (result, has_drawn) = (work(), HAS_DRAWN.get());
+    let result = work();
+    let has_drawn = HAS_DRAWN.get();
     HAS_DRAWN.set(before || has_drawn);
     (result, has_drawn)
 }

@@ -139,7 +139,8 @@ mod tests {
             prefix in prop::collection::vec(any::<u64>(), 0..8),
             (first, second) in any::<(u64, u64)>().prop_filter("different", |(a, b)| a != b),
         ) {
-            let (mut original, mut swapped) = (prefix.clone(), prefix);
+            let mut original = prefix.clone();
+            let mut swapped = prefix;
             original.extend([first, second]);
             swapped.extend([second, first]);
             prop_assert_ne!(digest_of(&original), digest_of(&swapped));

@@ -205,7 +205,9 @@ impl<E: Copy> EventQueue<E> {
             if entry.at > limit {
                 return None;
             }
-            let (at, slot, event) = (entry.at, entry.slot(), entry.event);
+            let at = entry.at;
+            let slot = entry.slot();
+            let event = entry.event;
             let is_live = is_live(&self.generations, entry);
             self.sorted.pop();
             if is_live {

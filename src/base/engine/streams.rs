@@ -305,7 +305,8 @@ mod tests {
     fn unit_open_has_uniform_mean_and_variance() {
         const DRAWS: u32 = 100_000;
         let mut stream = RandomStreams::new(11, 0).stream("units");
-        let (mut sum, mut squares) = (0.0, 0.0);
+        let mut sum = 0.0;
+        let mut squares = 0.0;
         for _ in 0..DRAWS {
             let deviation = stream.unit_open() - 0.5;
             sum += deviation;

@@ -35,7 +35,8 @@ fn assert_same_map(actual: &CompactMap<u32, u32>, expected: &BTreeMap<u32, u32>)
 fn map_matches_the_standard_map() {
     for key_count in [1, 3, 40, 700, 3_000] {
         let mut rng = ChaCha8Rng::seed_from_u64(key_count.into());
-        let (mut actual, mut expected) = (CompactMap::new(), BTreeMap::new());
+        let mut actual = CompactMap::new();
+        let mut expected = BTreeMap::new();
         for step in 1..=10_000 {
             let key = rng.random_range(0..key_count);
             match rng.random_range(0..4) {
@@ -67,7 +68,8 @@ fn map_matches_the_standard_map() {
 #[test]
 fn set_matches_the_standard_set() {
     let mut rng = ChaCha8Rng::seed_from_u64(1);
-    let (mut actual, mut expected) = (CompactSet::new(), BTreeSet::new());
+    let mut actual = CompactSet::new();
+    let mut expected = BTreeSet::new();
     for _ in 0..1_000 {
         let [inserted, sought] = [(); 2].map(|()| rng.random_range(0..600).to_string());
         assert_eq!(actual.insert(inserted.clone()), expected.insert(inserted));

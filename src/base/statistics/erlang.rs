@@ -66,7 +66,8 @@ pub(crate) fn mean_wait(lines: u32, offered: f64) -> Option<f64> {
 /// Returns the smallest number of lines in `1..=max_lines` that satisfies `is_enough`, or `None` if
 /// there is none. The predicate must be monotonic: once true, it is true for all larger numbers.
 pub(crate) fn min_lines(max_lines: u32, is_enough: impl Fn(u32) -> bool) -> Option<u32> {
-    let (mut too_few, mut enough) = (0, 1);
+    let mut too_few = 0;
+    let mut enough = 1;
     while !is_enough(enough) {
         if enough == max_lines {
             return None;

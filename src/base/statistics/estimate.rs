@@ -59,7 +59,8 @@ impl Estimate {
             let margin = score_margin(fraction, error, half_width);
             if fraction == 0.0 { margin.max(without_events) } else { margin }
         });
-        let (low, high) = ((mean.value - below).max(0.0), (mean.value + above).min(1.0));
+        let low = (mean.value - below).max(0.0);
+        let high = (mean.value + above).min(1.0);
         Some(MeanEstimate { interval: Some(Interval { low, high }), ..mean })
     }
 }
@@ -135,7 +136,8 @@ impl PairedSample {
     pub(crate) fn difference(&self) -> Moments {
         let [Some(origin), Some(base_origin)] = self.origins else { return Moments::default() };
         let [base_numerator, base_weight, added_numerator, added_weight] = self.terms.means;
-        let (base_ratio, weight) = (base_numerator / base_weight, base_weight + added_weight);
+        let base_ratio = base_numerator / base_weight;
+        let weight = base_weight + added_weight;
         let change = (added_numerator - base_ratio * added_weight) / weight;
         let ratio = base_ratio + change;
         let gradient = [
@@ -223,9 +225,11 @@ mod tests {
         const RUNS: usize = 400;
         let mut rng = ChaCha8Rng::seed_from_u64(1);
         for _ in 0..20 {
-            let (mut sample, mut runs) = (PairedSample::default(), Vec::new());
+            let mut sample = PairedSample::default();
+            let mut runs = Vec::new();
             for _ in 0..RUNS {
-                let (calls, redials) = (rng.random_range(0..12), rng.random_range(0..3));
+                let calls = rng.random_range(0..12);
+                let redials = rng.random_range(0..3);
                 let blocked = rng.random_range(0..=calls / 2);
                 let run = [blocked + redials, calls + redials, blocked, calls].map(f64::from);
                 sample.add(observe([run[0], run[1]]), observe([run[2], run[3]]));

@@ -75,7 +75,8 @@ impl QuantileSketch {
         let mut values = std::mem::take(&mut self.exact_values);
         values.sort_unstable();
         for chunk in values.chunk_by(|&a, &b| bucket_key(a) == bucket_key(b)) {
-            let (min, max) = (chunk[0], chunk[chunk.len() - 1]);
+            let min = chunk[0];
+            let max = chunk[chunk.len() - 1];
             self.merge_bucket(bucket_key(min), Bucket { count: chunk.len() as u64, min, max });
         }
         values.clear();

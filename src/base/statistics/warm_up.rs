@@ -24,7 +24,8 @@ pub(crate) fn mser5(observations: &[f64]) -> Option<usize> {
         .map(|batch| batch.iter().sum::<f64>() / BATCH_SIZE as f64)
         .collect();
     // Iterate backwards, so that each step adds one batch mean to the sums.
-    let (mut sum, mut sum_of_squares) = (0.0, 0.0);
+    let mut sum = 0.0;
+    let mut sum_of_squares = 0.0;
     let mut best = None;
     let last_mean = means.last()?;
     for (discarded, mean) in means.iter().enumerate().rev() {

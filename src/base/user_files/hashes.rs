@@ -11,7 +11,8 @@ pub(super) const XML_MARK: &str = "<!-- Written by faxsim. Checksum";
 const XML_COMMENT_END: &str = " -->";
 
 pub(crate) fn of_file(path: &Path) -> io::Result<String> {
-    let (mut file, mut hasher) = (File::open(path)?, Hasher::new());
+    let mut file = File::open(path)?;
+    let mut hasher = Hasher::new();
     let mut buffer = vec![0; 1 << 16];
     loop {
         match file.read(&mut buffer)? {

@@ -59,8 +59,8 @@ impl Explain {
         }
         let notes = call_estimates.notes.iter().map(|note| format!("{}: {note}", file.display()));
         scenario_notes::print_new(&notes.collect::<Vec<_>>());
-        let (name, pages) =
-            (file_name(file), pluralise(call_estimates.pages as u64, "page", "pages"));
+        let name = file_name(file);
+        let pages = pluralise(call_estimates.pages as u64, "page", "pages");
         screen::print(&format!(
             "{name} has {pages}. Call duration from answer to hang-up:\n\n{}\nMMR and V.34 use error correction \
              (ECM), the others do not. V.34 times come from documents and were not measured.\n",

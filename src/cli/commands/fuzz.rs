@@ -300,7 +300,8 @@ impl Fuzz {
         violation: &Violation,
         seeds: &[u64],
     ) -> Result<ViolationReport, Failure> {
-        let (seed, others) = (seeds[0], &seeds[1..]);
+        let seed = seeds[0];
+        let others = &seeds[1..];
         let original = campaign::run_seed(network.0, seed)?;
         let mut report = counterexample::of_fuzzed_run(network, original, violation, &|| {
             !runner::is_interrupted()
@@ -342,14 +343,16 @@ impl Fuzz {
         (campaign_result, own_marks): (&CampaignResult, &OwnMarks),
         counterexamples: &[ViolationReport],
     ) -> Result<(), Failure> {
-        let (title, diagram) = (&scenario.title, report_writer.add_diagram(scenario)?);
+        let title = &scenario.title;
+        let diagram = report_writer.add_diagram(scenario)?;
         let &CampaignResult { runs, twice: repeated_runs, ref marks, broken: ref failures } =
             campaign_result;
         let own_marks =
             MarkKind::ALL.map(|kind| own_marks.counts(kind, &scenario.configured_policy()));
         let marks = marks.counts().chain(own_marks.into_iter().flatten()).collect();
         let stopped = self.time.is_some() || runner::is_interrupted();
-        let (seed, failed_runs) = (self.seed, failures.len());
+        let seed = self.seed;
+        let failed_runs = failures.len();
         let campaign = page::Campaign {
             title,
             seed,

@@ -118,7 +118,8 @@ fn parse_kill_range(text: &str) -> Result<KillRange, String> {
             .filter(|&parse_output_number: &u32| parse_output_number > 0)
             .ok_or(usage_hint)
     };
-    let (first, last) = (parse_output_number(first)?, parse_output_number(last)?);
+    let first = parse_output_number(first)?;
+    let last = parse_output_number(last)?;
     if last < first || last - first >= 100_000 || server.is_empty() {
         return Err(usage_hint.to_owned());
     }
@@ -204,7 +205,8 @@ impl Live {
         let max_lag =
             self.simulate(&scenario, end_time(&scenario, &simulated_run), &mut supervisor)?;
         let divergence = supervisor.divergence().map(|it| {
-            let (name, at) = (scenario.server_name(it.server), format::instant(it.at));
+            let name = scenario.server_name(it.server);
+            let at = format::instant(it.at);
             match &it.error {
                 ServerError::Io(reason) => {
                     (Exit::Unwritable, format!("{name} cannot continue after {at}: {reason}"))
@@ -307,7 +309,8 @@ impl Live {
             })
             .collect();
         let bar = CountProgress::new(kill_ranges.len(), "runs");
-        let (page_images, mut failures) = (loaded.page_images()?, Vec::new());
+        let page_images = loaded.page_images()?;
+        let mut failures = Vec::new();
         for (finished, range) in kill_ranges.iter().enumerate() {
             let dir = RunDir::new(None)?;
             let text = scenario_with_kills(loaded, std::slice::from_ref(range));
@@ -432,7 +435,8 @@ fn run_server(scenario: &Scenario, serve: &[String]) -> Result<(), Failure> {
     let Some(server) = server.map(ServerId) else {
         return Err(Failure::new(Exit::Usage, "there is no such server"));
     };
-    let (mut commands, mut replies) = (io::stdin().lock(), io::stdout().lock());
+    let mut commands = io::stdin().lock();
+    let mut replies = io::stdout().lock();
     live::serve(scenario, server, Path::new(&serve[1]), &mut commands, &mut replies)
         .map_err(|error| Failure::printing(&error))
 }

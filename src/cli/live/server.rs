@@ -159,7 +159,8 @@ impl<'s> LiveServer<'s> {
         let store = PageStore::open(folder)?;
         let (journal, entries) =
             Journal::open(&folder.join(JOURNAL_FILE), is_restart, keep_torn_line)?;
-        let (mut node, mut page_index) = (build_node(scenario, id), PageIndex::default());
+        let mut node = build_node(scenario, id);
+        let mut page_index = PageIndex::default();
         for entry in &entries {
             page_index.apply_input(entry);
             for output in step_node(&mut node, entry) {

@@ -257,13 +257,14 @@ impl<'a> Supervisor<'a> {
         let mut command = (self.make_command)(server, &self.server_folder(server));
         let command = command.stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn()?;
-        let (requests, replies) = (child.stdin.take(), child.stdout.take());
+        let requests = child.stdin.take();
+        let replies = child.stdout.take();
         let (Some(requests), Some(replies)) = (requests, replies) else {
             return Err("cannot communicate with its process".into());
         };
         let mut process = ServerProcess { child, requests, replies: BufReader::new(replies) };
-        let (exchange_port, SupervisorOptions { key, bug, .. }) =
-            (self.exchange_port, self.options);
+        let exchange_port = self.exchange_port;
+        let SupervisorOptions { key, bug, .. } = self.options;
         let is_restart = self.servers[server.index()].has_run;
         let init = ControlRequest::Init { key, exchange_port, is_restart, bug };
         match process.round_trip(&init, &Pages::new()) {
@@ -423,7 +424,8 @@ impl<'a> Supervisor<'a> {
             let (document_kind, page_kinds) =
                 self.document_kinds.get(&job).cloned().unwrap_or_default();
             if files.len() != page_kinds.len() {
-                let (sent_count, total) = (files.len(), page_kinds.len());
+                let sent_count = files.len();
+                let total = page_kinds.len();
                 return Err(format!("it sends {sent_count} of {total} pages of job {}", job.0));
             }
             let resolution = self.originals.resolution(document_kind);

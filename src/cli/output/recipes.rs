@@ -10,7 +10,8 @@ pub(in crate::cli) fn find(query: &[String]) -> Option<String> {
     if query.iter().any(|word| word.contains('.')) {
         return None;
     }
-    let (wanted, mut text) = (words(&query.join(" ")), String::new());
+    let wanted = words(&query.join(" "));
+    let mut text = String::new();
     for recipe in MANUAL.split("\n## ").skip(1).filter(|_| !wanted.is_empty()) {
         let known = words(recipe.split("```").next()?);
         if wanted.iter().all(|word| has_word(&known, word)) {

@@ -40,7 +40,8 @@ fn parse_with_env(text: &str, env_var: &dyn Fn(&str) -> Option<String>) -> Resul
             let offset = env_number("SLURM_ARRAY_TASK_ID")?.saturating_sub(first);
             // Derive the step from the range of IDs. `SLURM_ARRAY_TASK_STEP` cannot be used,
             // because it is 1 whenever the tasks are given as a list.
-            let (id_range, gaps) = (last.saturating_sub(first), count.saturating_sub(1).max(1));
+            let id_range = last.saturating_sub(first);
+            let gaps = count.saturating_sub(1).max(1);
             let step = (id_range / gaps).max(1);
             if id_range % gaps != 0 || offset % step != 0 {
                 return Err(format!(

@@ -118,7 +118,8 @@ impl Arrivals {
         for run in has_waited.chunk_by(|_, next| *next) {
             let (times, later) = rest.split_at_mut(run.len());
             rest = later;
-            let (start, waited) = (times[0], (run.len() - 1) as f64);
+            let start = times[0];
+            let waited = (run.len() - 1) as f64;
             let usual = rates_per_sec[hour_of_day(start)] * (times[run.len() - 1] - start) as f64;
             if waited - usual < MIN_DEVIATIONS * usual.sqrt() {
                 continue;

@@ -14,7 +14,8 @@ impl SiteLog {
     /// lines had been busy, or all that the server ever uses for sending. Also returns the number of
     /// the latter.
     pub(super) fn calls_that_waited(&self, server: usize) -> (Vec<bool>, u32) {
-        let (mut has_waited, mut lines) = (vec![false; self.log.calls.len()], 0);
+        let mut has_waited = vec![false; self.log.calls.len()];
+        let mut lines = 0;
         let allowance = Span::from_secs(MAX_TURNAROUND_SECS) + self.start_slack();
         for only_outgoing in [false, true] {
             let calls = self.log.calls.iter().enumerate().filter(|(_, call)| {
@@ -22,7 +23,8 @@ impl SiteLog {
                     && (!only_outgoing || call.direction == Direction::Outgoing)
             });
             let mut times = Vec::new();
-            let (mut recent_ends, mut recent_counts) = (BinaryHeap::new(), Vec::new());
+            let mut recent_ends = BinaryHeap::new();
+            let mut recent_counts = Vec::new();
             for (index, call) in calls {
                 let duration = self.line_time(call);
                 times.push((call.start, duration));

@@ -11,7 +11,8 @@ pub(super) fn assign_lines<T, D>(calls: impl Iterator<Item = (T, D)>) -> Vec<usi
 where
     T: Copy + Ord + Add<D, Output = T>,
 {
-    let (mut busy, mut free) = (BinaryHeap::<Reverse<(T, usize)>>::new(), BinaryHeap::new());
+    let mut busy = BinaryHeap::<Reverse<(T, usize)>>::new();
+    let mut free = BinaryHeap::new();
     let mut lines = Vec::new();
     for (start, duration) in calls {
         while let Some(&Reverse((_, line))) = busy.peek().filter(|it| it.0.0 <= start) {
@@ -57,7 +58,8 @@ impl BlockingCurve {
     /// Returns the sum of `parts`, raised by this many standard errors. The parts are independent
     /// samples, such as days.
     pub(crate) fn upper_bound(parts: &[Self], standard_errors: f64) -> Self {
-        let (sum, count) = (Self::sum(parts.iter()), parts.len() as f64);
+        let sum = Self::sum(parts.iter());
+        let count = parts.len() as f64;
         let bound = |lines: usize| {
             let residuals =
                 parts.iter().map(|part| part.blocked(lines) - part.calls() * sum.on(lines));
@@ -88,7 +90,8 @@ impl BlockingCurve {
     /// Like [`Self::lines_for`], interpolated between whole numbers.
     pub(crate) fn fractional_lines_for(&self, fraction: f64) -> f64 {
         let lines = self.lines_for(fraction).max(1);
-        let (above, below) = (self.on(lines - 1), self.on(lines));
+        let above = self.on(lines - 1);
+        let below = self.on(lines);
         lines as f64 - (fraction - below) / (above - below)
     }
 }

@@ -23,9 +23,11 @@ pub(super) fn measure_hour(seconds: &[u32]) -> Measures {
     for (width, measures) in WIDTHS.into_iter().zip(measures.chunks_mut(ORDERS)) {
         let bins = f64::from(HOUR_SECS / width);
         let mean = seconds.len() as f64 / bins;
-        let (mut sums, mut empty_bins) = ([0.0; ORDERS], bins);
+        let mut sums = [0.0; ORDERS];
+        let mut empty_bins = bins;
         let mut add = |count: f64, bins: f64| {
-            let (deviation, square) = (count - mean, (count - mean) * (count - mean));
+            let deviation = count - mean;
+            let square = (count - mean) * (count - mean);
             sums[0] += bins * square;
             sums[1] += bins * square * deviation;
             sums[2] += bins * square * square;

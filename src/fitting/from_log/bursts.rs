@@ -220,7 +220,8 @@ fn scale_to(expected: &Measures, observed: &Measures, weights: &Measures) -> (f6
     let product = |a: &Measures, b: &Measures| {
         (0..MEASURES).map(|index| weights[index] * a[index] * b[index]).sum::<f64>()
     };
-    let (cross, own) = (product(expected, observed), product(expected, expected));
+    let cross = product(expected, observed);
+    let own = product(expected, expected);
     let factor = (cross / own).clamp(0.0, 1.0);
     (factor, product(observed, observed) - 2.0 * factor * cross + factor * factor * own)
 }
@@ -292,7 +293,8 @@ fn measure_bursts(size: u32, spacing: Spacing) -> Measures {
     let bursts = (6_000 / size).max(64);
     // Every spacing gets the same random numbers, so that chance favours none.
     let mut stream = RandomStreams::new(1, 0).stream("bursts");
-    let (mut sums, mut seconds) = ([0.0; MEASURES], Vec::new());
+    let mut sums = [0.0; MEASURES];
+    let mut seconds = Vec::new();
     for burst in 0..bursts {
         let mut at =
             (f64::from(burst) * GOLDEN_RATIO).fract() * f64::from(HOUR_SECS) + stream.unit_open();

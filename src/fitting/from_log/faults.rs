@@ -129,7 +129,8 @@ impl SiteLog {
     }
 
     fn describe_outage(&self, outage: &Outage, names: ModemNames) -> String {
-        let [from, until] = [outage.period.start, outage.period.end];
+        let from = outage.period.start;
+        let until = outage.period.end;
         let is_one_day = from.format_day() == until.format_day();
         let until = if is_one_day { until.format("%H:%M") } else { until.format_to_minute() };
         let equipment = self.describe_scope(outage.scope, names);

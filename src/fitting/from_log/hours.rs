@@ -75,7 +75,8 @@ impl HourlyCounts {
     /// Returns the hours of each calendar day. The first and the last day may be incomplete.
     pub(super) fn days(&self) -> impl Iterator<Item = Range<usize>> {
         let day_length = HOURS_PER_DAY as usize;
-        let (offset, end) = (self.first_hour % day_length, self.len());
+        let offset = self.first_hour % day_length;
+        let end = self.len();
         (0..offset + end).step_by(day_length).map(move |midnight| {
             midnight.saturating_sub(offset)..end.min(midnight + day_length - offset)
         })

@@ -19,7 +19,8 @@ pub(super) fn fewest_lines(calls: &[(Date, Span)], slack: Span) -> u32 {
 /// sooner. Adds a line if none is free in time.
 fn lines_by_best_fit(calls: &[(Date, Span)], slack: Span) -> u32 {
     // For each date, the number of lines that become free then.
-    let (mut free_from, mut lines) = (BTreeMap::<Date, u32>::new(), 0);
+    let mut free_from = BTreeMap::<Date, u32>::new();
+    let mut lines = 0;
     for &(date, duration) in calls {
         let latest = free_from.range_mut(..=date + slack).next_back();
         let mut start = date;
@@ -57,7 +58,8 @@ mod tests {
     fn starts_that_are_cut_to_the_minute_add_no_lines() {
         for lines in 1..=8 {
             let mut stream = RandomStreams::new(lines, 0).stream("calls");
-            let (mut free_from, mut calls) = (vec![0_u64; lines as usize], Vec::new());
+            let mut free_from = vec![0_u64; lines as usize];
+            let mut calls = Vec::new();
             for _ in 0..500 {
                 let line = free_from.iter_mut().min().unwrap();
                 let duration = 20 + u64::from(stream.below(200));

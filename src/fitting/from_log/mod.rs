@@ -190,7 +190,8 @@ impl SiteLog {
             (!calls.is_empty())
                 .then(|| self.log.with_calls(calls, non_fax_calls.copied().collect()))
         };
-        let (early, late) = (part(true)?, part(false)?);
+        let early = part(true)?;
+        let late = part(false)?;
         let (in_early, in_late) = self.is_included.split_at(early_hours as usize);
         let mut early = Self::new(early, self.start, in_early.to_vec(), self.lines.clone());
         early.outages = self.outages.for_part();
@@ -329,7 +330,8 @@ impl SiteLog {
     pub(crate) fn early_end(&self) -> Option<Date> {
         /// A Poisson count with this mean is zero in less than 1 % of cases.
         const MIN_MISSING_CALLS: f64 = 5.0;
-        let (last, end) = (self.date_range().1, self.start + HOUR * self.hours);
+        let last = self.date_range().1;
+        let end = self.start + HOUR * self.hours;
         let recent = self.log.calls.iter().rev().take_while(|call| last.since(call.start) < HOUR);
         let missing = recent.count() as f64 * end.since(last).as_secs_f64() / HOUR.as_secs_f64();
         (missing >= MIN_MISSING_CALLS).then_some(last)
@@ -374,7 +376,8 @@ impl SiteLog {
         let dead_modems = self.outages.list.iter().filter(|outage| self.is_dead_modem(outage));
         let dead_modems: CompactSet<Scope> = dead_modems.map(|outage| outage.scope).collect();
         for call in &self.log.calls {
-            let (server, times) = (self.servers.index_of(call), (call.start, self.line_time(call)));
+            let server = self.servers.index_of(call);
+            let times = (call.start, self.line_time(call));
             if !call.outcome.is_call() || dead_modems.contains(&Scope::Modem(server, call.modem)) {
                 continue;
             }

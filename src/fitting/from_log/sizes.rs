@@ -57,9 +57,11 @@ impl SizeClass {
         // Bin boundaries can be fractional. A duration that straddles one counts towards both bins,
         // in proportion to its overlap with each.
         let mean = |bin: usize| {
-            let (start, end) = (bin as f64 * bin_size, (bin + 1) as f64 * bin_size);
+            let start = bin as f64 * bin_size;
+            let end = (bin + 1) as f64 * bin_size;
             let weighted = |(index, duration): (usize, &f64)| {
-                let (from, to) = (start.max(index as f64), end.min(index as f64 + 1.0));
+                let from = start.max(index as f64);
+                let to = end.min(index as f64 + 1.0);
                 (to - from).max(0.0) * duration
             };
             let first = start as usize;

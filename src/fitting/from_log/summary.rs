@@ -100,7 +100,8 @@ impl SiteLog {
         }
         let [busy_hour_at_night, busy_hour_by_day] = busiest.map(f64::from);
 
-        let (mut outgoing_calls, mut busy_signals) = (0, 0);
+        let mut outgoing_calls = 0;
+        let mut busy_signals = 0;
         let is_dial = |call: &&Call| is_selected(call) && !self.log.is_continuation(call);
         for call in self.outgoing_calls().filter(is_dial) {
             outgoing_calls += 1;
@@ -193,7 +194,9 @@ impl SiteLog {
         }
         // At equal times, call ends (-1) sort before call starts (+1).
         changes.sort_unstable();
-        let (mut active_calls, mut peak, mut all_busy) = (0, 0, Span::ZERO);
+        let mut active_calls = 0;
+        let mut peak = 0;
+        let mut all_busy = Span::ZERO;
         for (index, (date, change)) in changes.iter().enumerate() {
             active_calls += change;
             peak = peak.max(active_calls);

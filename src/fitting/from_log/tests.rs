@@ -18,7 +18,8 @@ const UNEVEN_WEEK: [f64; 7] = [2.5, 1.0, 1.0, 1.0, 0.5, 0.1, 0.0];
 /// They depend on `seed` alone, and the arrivals also on `name`.
 fn arrivals(seed: u64, name: &str, weeks: u64, week: [f64; 7], variation: f64) -> Vec<Date> {
     let streams = RandomStreams::new(seed, 0);
-    let (mut days, mut gaps) = (streams.stream("days"), streams.stream(name));
+    let mut days = streams.stream("days");
+    let mut gaps = streams.stream(name);
     let mut dates = Vec::new();
     for day in 0..7 * weeks {
         let factor = 1.0 + variation * 12_f64.sqrt() * (days.unit_open() - 0.5);
@@ -173,7 +174,8 @@ fn lasting_drop_stays_in_the_model_and_is_named() {
 #[test]
 fn gap_or_stray_date_changes_neither_volume_nor_variation() {
     for seed in 0..20 {
-        let (gap_weeks, weeks_before) = (1 + seed % 6, seed % 3);
+        let gap_weeks = 1 + seed % 6;
+        let weeks_before = seed % 3;
         let later = arrivals(seed, "later", 3, EVEN_WEEK, 0.0);
         let shift = HOUR * ((weeks_before + gap_weeks) * HOURS_PER_WEEK);
         let mut dates = arrivals(seed, "earlier", weeks_before, EVEN_WEEK, 0.0);

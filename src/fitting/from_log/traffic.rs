@@ -250,7 +250,8 @@ impl SiteLog {
 
     /// Returns the factor by which bursts raise the variance of the number of arrivals.
     pub(super) fn dispersion(&self) -> f64 {
-        let (mut variance, mut mean) = (0.0, 0.0);
+        let mut variance = 0.0;
+        let mut mean = 0.0;
         for (direction, _) in DIRECTIONS {
             let batches =
                 self.group_into_batches(&self.included_faxes(direction).collect::<Vec<_>>());
@@ -272,7 +273,8 @@ impl SiteLog {
         writer: &mut ScenarioWriter,
     ) {
         let is_outgoing = direction == Direction::Outgoing;
-        let (clients, remote) = (clients_name(server), source.remote.to_owned());
+        let clients = clients_name(server);
+        let remote = source.remote.to_owned();
         let (from, to) = if is_outgoing { (clients, remote) } else { (remote, clients) };
         writer.array_table("traffic").key("name", format!("{}-{server}", source.kind));
         writer.key("from", from).key("to", to);

@@ -169,7 +169,8 @@ fn find_quiet_days(counts: &HourlyCounts, days: &[Range<usize>]) -> Vec<Range<us
         peers.get(peers.len() / 2).copied().unwrap_or(0.0)
     });
     let is_quiet = |day: &&Range<usize>| {
-        let (volume, usual) = (counts.sum((*day).clone()), usual_volumes[weekday_of(day)]);
+        let volume = counts.sum((*day).clone());
+        let usual = usual_volumes[weekday_of(day)];
         volume < QUIET_FRACTION * usual && is_beyond_chance(usual, volume)
     };
     days.iter().filter(is_quiet).cloned().collect()

@@ -66,8 +66,8 @@ fn fit_alone(counts: &HourlyCounts) -> FittedDays {
 /// Returns whether Monday to Friday differ by more than days of the same weekday do (an F test).
 pub(super) fn business_days_differ(counts: &HourlyCounts) -> bool {
     let counts = counts.filter(|hour| is_business_day(weekday(counts.hour_of_week(hour))));
-    let (within, all) =
-        (Dispersion::new(&counts, identity), Dispersion::new(&counts, pool_business_days));
+    let within = Dispersion::new(&counts, identity);
+    let all = Dispersion::new(&counts, pool_business_days);
     // A weekday that never has traffic adds to the statistic but has no degrees of freedom of its
     // own, so those between weekdays are not the difference of the two.
     let between_freedom = 4.0;
@@ -111,7 +111,8 @@ impl Dispersion {
         // For each group of days that share slots: the sums of the 0th to 2nd powers of their
         // predictions.
         let mut groups = [[0.0; 3]; 7];
-        let (mut statistic, mut weekdays) = (0.0, [(0.0, 0.0); 7]);
+        let mut statistic = 0.0;
+        let mut weekdays = [(0.0, 0.0); 7];
         for day in counts.days() {
             let predictions = counts.observed_in(day.clone()).map(|(hour, _)| slots[slot_of(hour)]);
             let predicted: f64 = predictions.map(|(arrivals, hours)| arrivals / hours).sum();

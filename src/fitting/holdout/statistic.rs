@@ -130,7 +130,8 @@ impl Statistic {
     /// model in which something never happens has runs without any scatter, although the log may
     /// just have been too short to show it.
     fn min_deviation(self, summary: &SiteSummary) -> f64 {
-        let (value, of_fraction) = (self.value(summary), |total: f64| 0.5 / total.max(1.0).sqrt());
+        let value = self.value(summary);
+        let of_fraction = |total: f64| 0.5 / total.max(1.0).sqrt();
         match (self, self.unit()) {
             (Self::BlockedOn(_), _) => of_fraction(summary.blocking.calls()),
             (Self::FarEndBusy, _) => of_fraction(summary.outgoing_calls),

@@ -293,8 +293,8 @@ impl Disk {
             self.incoming.iter().map(|(&(job, from), &size)| ((job, from.map(rename)), size));
         let reservations =
             self.reservations.iter().map(|(&(job, from), &size)| ((job, rename(from)), size));
-        let (incoming, reservations) =
-            (incoming.collect_by_insertion(), reservations.collect_by_insertion());
+        let incoming = incoming.collect_by_insertion();
+        let reservations = reservations.collect_by_insertion();
         Self { incoming, reservations, ..self.clone() }
     }
 

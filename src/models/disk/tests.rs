@@ -132,7 +132,9 @@ fn shared_image_is_stored_once() {
     let [first, second, third] = [1, 2, 3].map(JobId);
     // The sizes of a document that holds only its metadata, an unencoded image, and an encoded
     // image.
-    let (header, bitmap, encoded) = (Bytes::new(1), Bytes::new(40), Bytes::new(10));
+    let header = Bytes::new(1);
+    let bitmap = Bytes::new(40);
+    let encoded = Bytes::new(10);
     let mut disk = disk();
     disk.add(first, bitmap);
     assert!(!disk.share_image(IMAGE, first, false, header) && disk.has_image(IMAGE));
@@ -165,10 +167,13 @@ proptest! {
         const FROM: ServerId = ServerId(9);
         let mut disk = disk();
         // The reference model: the bytes stored, being received and reserved for each of six jobs.
-        let (mut stored_sizes, mut received_sizes, mut reserved_sizes) = ([0u64; 6], [0u64; 6], [0u64; 6]);
+        let mut stored_sizes = [0u64; 6];
+        let mut received_sizes = [0u64; 6];
+        let mut reserved_sizes = [0u64; 6];
         // Each step has a random number from 0 to 9 that selects the operation.
         for (operation, job, bytes) in steps {
-            let (id, size) = (JobId(job), Bytes::new(bytes));
+            let id = JobId(job);
+            let size = Bytes::new(bytes);
             let document = (id, Some(FROM));
             let stored = &mut stored_sizes[job as usize];
             let received = &mut received_sizes[job as usize];

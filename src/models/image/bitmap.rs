@@ -153,7 +153,8 @@ fn black_runs(row: &[u8], width: u32) -> impl Iterator<Item = Range<u32>> {
 /// Returns the positions at which the colour of `row` changes. The colour before the first pixel
 /// counts as white, so the first change is to black, the second to white, and so on.
 pub(super) fn colour_changes(row: &[u8], width: u32) -> Vec<u32> {
-    let (mut changes, mut is_black) = (Vec::new(), false);
+    let mut changes = Vec::new();
+    let mut is_black = false;
     for (byte_index, &pixels) in (0..).zip(row) {
         // The bits of the remaining pixels that differ from the current colour.
         let mut differing = if is_black { !pixels } else { pixels };
@@ -173,8 +174,10 @@ pub(super) fn colour_changes(row: &[u8], width: u32) -> Vec<u32> {
 
 /// Sets the pixels `start..end` of `row` to black.
 pub(super) fn fill_black(row: &mut [u8], start: u32, end: u32) {
-    let (first, last) = ((start / 8) as usize, (end / 8) as usize);
-    let (first_mask, last_mask) = (0xFF_u8 >> (start % 8), !(0xFF_u8 >> (end % 8)));
+    let first = (start / 8) as usize;
+    let last = (end / 8) as usize;
+    let first_mask = 0xFF_u8 >> (start % 8);
+    let last_mask = !(0xFF_u8 >> (end % 8));
     if first == last {
         if let Some(byte) = row.get_mut(first) {
             *byte |= first_mask & last_mask;

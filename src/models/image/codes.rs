@@ -12,7 +12,9 @@ pub(super) struct CodeWord {
 impl CodeWord {
     /// Parses a string of binary digits.
     const fn new(text: &str) -> Self {
-        let (digits, mut bits, mut at) = (text.as_bytes(), 0, 0);
+        let digits = text.as_bytes();
+        let mut bits = 0;
+        let mut at = 0;
         while at < digits.len() {
             bits = bits << 1 | (digits[at] == b'1') as u32;
             at += 1;
@@ -85,7 +87,8 @@ static DECODE_TABLES: LazyLock<[Vec<(u16, u8)>; 2]> = LazyLock::new(|| {
         for pixels in (0..64).chain((64..=MAX_CODED_RUN).step_by(64)) {
             let CodeWord { bits, length } = encode_run(is_black, pixels);
             let unused_bits = MAX_CODE_BITS - length;
-            let (from, to) = (bits << unused_bits, (bits + 1) << unused_bits);
+            let from = bits << unused_bits;
+            let to = (bits + 1) << unused_bits;
             table[from as usize..to as usize].fill((pixels as u16, length as u8));
         }
         table

@@ -65,7 +65,8 @@ fn resample(bitmap: &Bitmap, width: u32, height: u32) -> Bitmap {
     let source_columns: Vec<_> =
         (0..width).map(|at| source_index(at, width, bitmap.width())).collect();
     let mut output = Bitmap::new(WIDTH);
-    let (mut pixels, mut previous_row) = (Vec::new(), None);
+    let mut pixels = Vec::new();
+    let mut previous_row = None;
     for row in 0..height {
         let source_row = source_index(row, height, bitmap.height());
         if previous_row.replace(source_row) == Some(source_row) {

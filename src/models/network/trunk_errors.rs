@@ -250,7 +250,9 @@ impl LossyCall {
     fn retransmissions(self, page: Bytes) -> (f64, f64) {
         let GapEffect::Resent { spoilt, .. } = self.mode.gaps else { return (0.0, 0.0) };
         let resent_fraction = self.gap_within(spoilt);
-        let (mut count, mut seconds, mut last) = (0.0, 0.0, self.image_seconds(page));
+        let mut count = 0.0;
+        let mut seconds = 0.0;
+        let mut last = self.image_seconds(page);
         for _ in 0..MAX_RETRANSMISSIONS {
             count += self.gap_within(last);
             last *= resent_fraction;

@@ -64,7 +64,8 @@ fn find_on_path(program: &str) -> Option<PathBuf> {
 
 /// Returns the contents of `file` and of all modules that it uses, directly or not.
 fn contents_with_modules(file: PathBuf) -> Vec<Vec<u8>> {
-    let (mut files, mut contents) = (vec![file], Vec::new());
+    let mut files = vec![file];
+    let mut contents = Vec::new();
     while let Some(file) = files.get(contents.len()).cloned() {
         let bytes = fs::read(&file).unwrap_or_default();
         let Ok(text) = str::from_utf8(&bytes) else {

@@ -207,7 +207,8 @@ impl ExternalNode {
         if !settings.program.declaration().wants(input_type) {
             return;
         }
-        let (spooler, mut choices) = (self.spooler_info(settings, job), Vec::new());
+        let spooler = self.spooler_info(settings, job);
+        let mut choices = Vec::new();
         loop {
             let request = Request::Step {
                 server: &self.server,

@@ -60,7 +60,8 @@ impl Process {
         capture: StderrCapture,
     ) -> Result<Self, NodeError> {
         Self::spawn(node, words, capture).map_err(|error| {
-            let (node, problem) = (node.to_owned(), Problem::CannotStart(error));
+            let node = node.to_owned();
+            let problem = Problem::CannotStart(error);
             let stderr = String::new();
             NodeError(Box::new(Report { node, problem, request: None, reply: None, stderr }))
         })
@@ -187,7 +188,8 @@ impl ProcessStatus {
             thread::sleep(Duration::from_millis(1));
         }
         let stderr = String::from_utf8_lossy(lock(&self.stderr).make_contiguous()).into_owned();
-        let (node, request) = (self.node.clone(), Some(request.to_owned()));
+        let node = self.node.clone();
+        let request = Some(request.to_owned());
         NodeError(Box::new(Report { node, problem, request, reply, stderr }))
     }
 

@@ -218,7 +218,8 @@ impl Program {
             }
             result => result?,
         };
-        let (reply_text, status) = (json.to_string(), Arc::clone(process.status()));
+        let reply_text = json.to_string();
+        let status = Arc::clone(process.status());
         lock(&self.idle_processes).push(process);
         lock(&self.unanswered).extend(self.declaration.unanswered_outputs(&json));
         match Reply::parse(request, json, &self.declaration) {
@@ -250,7 +251,8 @@ impl Program {
                     .process
             }
         };
-        let (reply, stderr) = (process.exchange(request), process.take_stderr());
+        let reply = process.exchange(request);
+        let stderr = process.take_stderr();
         *lock(&self.echo_process) = reply.is_ok().then_some(process);
         (reply, stderr)
     }

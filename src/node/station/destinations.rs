@@ -132,7 +132,8 @@ mod tests {
     #[test]
     fn documents_are_dialled_by_priority_then_by_age() {
         const TO: FacsimileId = FacsimileId(4);
-        let (server_a, server_b) = (ServerId(0), ServerId(1));
+        let server_a = ServerId(0);
+        let server_b = ServerId(1);
         let mut queues = DestinationQueues::default();
         queues.start_call(TO);
         for (priority, job, server) in [(100, 3, server_a), (100, 2, server_b), (7, 5, server_a)] {

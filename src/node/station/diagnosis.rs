@@ -219,7 +219,9 @@ mod tests {
             memory_in_all: Bytes::ZERO,
             size: Bytes::ZERO,
         };
-        let (requester, job, round) = (ServerId(1), JobId(2), 3);
+        let requester = ServerId(1);
+        let job = JobId(2);
+        let round = 3;
         let peer = |topic| DiagnosisReason::Peer { asker: requester, about: topic, job, round };
         let parts = Parts::of(&[Part::Line, Part::Imaging]);
         let unusable = |subject| status.findings(parts, &subject).unusable;

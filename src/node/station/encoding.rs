@@ -73,7 +73,8 @@ impl<W: Environment> EventContext<'_, W> {
 
     /// Replaces the stored bitmap with the encoded image of size `bytes`, if that fits.
     pub(super) fn on_image_replaced(&mut self, job: JobId, bytes: Bytes) {
-        let (image, disk) = (self.env.document(job).image, &mut self.state.disk);
+        let image = self.env.document(job).image;
+        let disk = &mut self.state.disk;
         let image_holder = disk.image_holder(image, job);
         disk.mark_encoded(image);
         if disk.has(image_holder) && disk.fits_in_place(image_holder, bytes) {

@@ -47,7 +47,8 @@ mod tests {
 
     #[test]
     fn receiver_is_notified_only_of_a_partial_transfer() {
-        let (from, to) = (ServerId(1), ServerId(2));
+        let from = ServerId(1);
+        let to = ServerId(2);
         let transfer =
             TransferKey { from, to, job: JobId(3), round: 4, purpose: HandoverPurpose::Help };
         let notified = |started, complete| {

@@ -143,8 +143,8 @@ impl Fixture {
     /// Requests a line and space for one page on behalf of the peer. Returns whether they were
     /// reserved.
     fn reserve(&mut self, job: JobId) -> bool {
-        let (parts, topic) =
-            (Parts::of(&[Part::Line, Part::Disk]), RequestTopic::Trouble(Part::Line));
+        let parts = Parts::of(&[Part::Line, Part::Disk]);
+        let topic = RequestTopic::Trouble(Part::Line);
         let subject = DiagnosisReason::Peer { asker: PEER, about: topic, job, round: 1 };
         let diagnosis = DiagnosisRequest { parts, subject, reserve: Some(PAGE_SIZE) };
         let effects = self.handle(Event::Diagnosed(diagnosis, READINGS));
@@ -160,8 +160,10 @@ fn queued_input(input: Input) -> StationEffect<u32> {
 fn fax_is_stored_encoded_dialled_reported_and_deleted() {
     let mut fixture = Fixture::new();
     fixture.submit(JOB);
-    let (request, header) = (Request::Send(FAX), Header::of_client(CLIENT));
-    let (from, message) = (Node::Client(CLIENT), Message::Image { job: JOB, request, header });
+    let request = Request::Send(FAX);
+    let header = Header::of_client(CLIENT);
+    let from = Node::Client(CLIENT);
+    let message = Message::Image { job: JOB, request, header };
     assert_eq!(
         fixture.handle(Event::Input(&Input::Received { from, message })),
         [StationEffect::Encode(JOB)]
@@ -205,7 +207,8 @@ fn reserved_line_is_unavailable_to_other_jobs() {
 fn node_is_notified_of_a_released_line() {
     let mut fixture = Fixture::new();
     fixture.reserve(JOB);
-    let (requester, job) = (PEER, JOB);
+    let requester = PEER;
+    let job = JOB;
     let release_effects = [
         StationEffect::Released { requester, job },
         queued_input(Input::Usable(Part::Line)),

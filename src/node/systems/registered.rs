@@ -101,8 +101,8 @@ impl RegisteredProtocol {
             let invariants = P::invariants(&settings);
             let properties =
                 invariants.iter().map(|invariant| (invariant.kind(), invariant.name())).collect();
-            let (message_names, timer_names) =
-                (P::message_names(&settings), P::timer_names(&settings));
+            let message_names = P::message_names(&settings);
+            let timer_names = P::timer_names(&settings);
             let defaults = defaults.clone();
             let protocol =
                 Box::new(ConfiguredProtocol::<P> { name, settings, defaults, invariants, program });

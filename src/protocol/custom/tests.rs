@@ -49,8 +49,10 @@ fn through_json<T: Serialize + DeserializeOwned>(value: &T) -> T {
 proptest! {
     #[test]
     fn values_and_jobs_come_back(round: u32, note: String, job in prop::option::of(1..u32::MAX)) {
-        let (value, job) = (Vote::Ask { round, candidate: ServerId(1), note }, job.map(JobId));
-        let (from, message) = (ServerId(2), Message::custom(job, &value));
+        let value = Vote::Ask { round, candidate: ServerId(1), note };
+        let job = job.map(JobId);
+        let from = ServerId(2);
+        let message = Message::custom(job, &value);
         let received = Input::Received { from: Node::Server(from), message };
         let elapsed = Input::Elapsed(Timer::custom(job, &value));
         prop_assert_eq!(
@@ -100,7 +102,8 @@ fn serialised_value_is_self_contained() {
 
 #[test]
 fn reductions_reach_servers_and_rounds() {
-    let (job, sender) = (Some(JobId(4)), ServerId(7));
+    let job = Some(JobId(4));
+    let sender = ServerId(7);
     let mut add_issuer = |issuer: ServerId, round: &mut HandoverId| *round += issuer.0;
     let mut message = Message::custom(job, &ask(1, 2));
     message.visit_custom_servers(&mut |id| id.0 += 1);

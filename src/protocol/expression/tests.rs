@@ -44,7 +44,8 @@ fn operators_have_conventional_precedence() {
 
 #[test]
 fn overflow_and_division_by_zero_have_defined_results() {
-    let (max, min) = (i64::MAX, i64::MIN);
+    let max = i64::MAX;
+    let min = i64::MIN;
     // Each case is (expression, values of a, b and c, expected result).
     let cases = [
         ("a / 0", [3, 0, 0], max),
@@ -110,7 +111,8 @@ fn expression_with_value() -> impl Strategy<Value = (String, i64)> {
         let conditional = (inner.clone(), inner.clone(), inner);
         prop_oneof![
             binary.prop_map(move |((left, left_value), (right, right_value), operator_index)| {
-                let (wide_left, wide_right) = (i128::from(left_value), i128::from(right_value));
+                let wide_left = i128::from(left_value);
+                let wide_right = i128::from(right_value);
                 let (symbol, result) = match operator_index {
                     0 => ("+", saturate(wide_left + wide_right)),
                     1 => ("-", saturate(wide_left - wide_right)),

@@ -37,7 +37,9 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn send_claim(&mut self, id: JobId, is_repeated: bool) {
         let Some(job) = self.job(id) else { return };
         let Some(inquiry) = &job.inquiry else { return };
-        let (round, peers, term) = (inquiry.round, inquiry.awaited.clone(), job.term);
+        let round = inquiry.round;
+        let peers = inquiry.awaited.clone();
+        let term = job.term;
         let Some(former_owner) = job.claimed_from else { return };
         self.out.put(Output::Arm { timer: Timer::Answers(id), span: self.settings.confirm_after });
         for peer in peers {

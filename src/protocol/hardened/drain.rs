@@ -102,7 +102,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Asks the helper at `link`, the peer that is processing the job, to become its owner (message
     /// **v** in traces).
     pub(super) fn request_adoption(&mut self, id: JobId, link: HandoverLink) {
-        let (document_round, round, purpose) = (link.round, link.round, HandoverPurpose::Adopt);
+        let document_round = link.round;
+        let round = link.round;
+        let purpose = HandoverPurpose::Adopt;
         self.send(link.peer, Message::Assigned { job: id, copy: document_round, round, purpose });
     }
 }

@@ -20,7 +20,8 @@ use crate::protocol::message::{CallResult, HandoverPurpose, HandoverSide, Messag
 impl<O: Outbox> StepContext<'_, O> {
     /// Sends the document to `helper`, with a header that says what to do with it.
     pub(super) fn hand_over(&mut self, id: JobId, helper: ServerId, medium: Medium) {
-        let (should_adopt, carries_doubt) = (self.should_evacuate(), !self.is_replicating());
+        let should_adopt = self.should_evacuate();
+        let carries_doubt = !self.is_replicating();
         let is_relay = self.is_replicating() && self.job(id).is_some_and(|job| !job.accepted);
         self.load_progress(id);
         self.enlist_receiver(id, helper);
@@ -222,7 +223,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Resumes the handover that left a spare copy, because the local document is lost.
     pub(super) fn hand_over_to_spare(&mut self, id: JobId, link: HandoverLink) {
         let Some(job) = self.job(id) else { return };
-        let (purpose, medium) = (HandoverPurpose::Help, Medium::Lan);
+        let purpose = HandoverPurpose::Help;
+        let medium = Medium::Lan;
         job.spare_copy = None;
         job.set_pending_handover(Handover {
             link,

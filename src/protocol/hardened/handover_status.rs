@@ -45,7 +45,8 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Answers a status request from the receiver of a handover.
     pub(super) fn answer_receiver(&mut self, id: JobId, link: HandoverLink) {
-        let (round, side) = (link.round, HandoverSide::Giver);
+        let round = link.round;
+        let side = HandoverSide::Giver;
         if let Some(result) = self.unreported_result(id) {
             // Pass the result on, so that the peer can report it if this server dies before the
             // client has it. Round 0 marks a result from the job's owner.

@@ -304,7 +304,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// image says so in its reply.
     pub(super) fn notify_client(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let (is_ready, client) = (job.is_ready_for_retrieval(), job.client);
+        let is_ready = job.is_ready_for_retrieval();
+        let client = job.client;
         let Some(inbound) = job.as_inbound() else { return };
         let is_undelivered = matches!(
             inbound.retrieval,

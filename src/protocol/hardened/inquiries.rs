@@ -104,7 +104,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         let size = job.size;
         let Some(inquiry) = &mut job.inquiry else { return };
-        let (round, shortage) = (inquiry.round, inquiry.shortage);
+        let round = inquiry.round;
+        let shortage = inquiry.shortage;
         inquiry.late.extend(std::mem::replace(&mut inquiry.awaited, peers.clone()));
         self.out.put(Output::Arm { timer: Timer::Answers(id), span: self.settings.answer_time });
         for peer in peers {
@@ -275,7 +276,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let needs_lan = matches!(&job.task, Task::Send(outbound) if !outbound.encoded);
         let Some(inquiry) = &mut job.inquiry else { return };
         inquiry.stage = InquiryStage::HandingOver;
-        let (shortage, offers) = (inquiry.shortage, inquiry.offers.clone());
+        let shortage = inquiry.shortage;
+        let offers = inquiry.offers.clone();
         let is_usable = |offer: &&HelpOffer| {
             !self.is_dead(offer.helper)
                 && (self.has_lan_to(offer.helper) || !(needs_lan || offer.no_line))

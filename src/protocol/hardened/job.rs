@@ -351,8 +351,11 @@ const IN_DOUBT_FLAG: u32 = 1 << 31;
 impl PeerInquiry {
     /// Creates an inquiry that collects offers from the `awaited` peers.
     pub(super) fn new(round: HandoverId, shortage: Part, awaited: SmallVec<ServerId, 4>) -> Self {
-        let (unasked, late, offers) = (Peers::new(), Peers::new(), SmallVec::new());
-        let (stage, local_free) = (InquiryStage::CollectingOffers, FreeCapacity::default());
+        let unasked = Peers::new();
+        let late = Peers::new();
+        let offers = SmallVec::new();
+        let stage = InquiryStage::CollectingOffers;
+        let local_free = FreeCapacity::default();
         Self { round, shortage, stage, unasked, late, awaited, offers, local_free }
     }
 }
@@ -393,7 +396,9 @@ impl Job {
         phase: SendPhase,
     ) -> Self {
         let failures = FailedAttempts::default();
-        let (calls, intervals_to_skip, has_queued) = (0, 0, false);
+        let calls = 0;
+        let intervals_to_skip = 0;
+        let has_queued = false;
         let outbound = OutboundState {
             to,
             encoded,

@@ -97,7 +97,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         let can_evacuate =
             should_evacuate && job.is_owner && job.is_movable() && !job.has_failed_inquiry();
-        let (deferred, expired) = (job.options.deferred, job.expired);
+        let deferred = job.options.deferred;
+        let expired = job.expired;
         let Some(outbound) = job.as_outbound() else { return };
         if expired {
             return self.end_outbound(id, CallResult::TimedOut);
@@ -272,7 +273,8 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Updates the job's count of calls. Returns `false` if the job was not dialling.
     fn count_call(&mut self, id: JobId, end: CallEnd) -> bool {
-        let (is_replicating, was_dialled) = (self.is_replicating(), end != CallEnd::NotDialled);
+        let is_replicating = self.is_replicating();
+        let was_dialled = end != CallEnd::NotDialled;
         self.leave_intent_queue(id);
         let job = self.job(id).filter(|job| !job.suspended);
         let Some(outbound) = job.and_then(Job::as_outbound) else { return false };
@@ -498,7 +500,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Sends the result to the delegator, if any, and otherwise to the client.
     pub(super) fn report_result(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let (delegator, client) = (job.delegator, job.client);
+        let delegator = job.delegator;
+        let client = job.client;
         let Task::Send(OutboundState { phase: SendPhase::Ended(result), .. }) = &mut job.task
         else {
             return;
@@ -560,7 +563,8 @@ impl<O: Outbox> StepContext<'_, O> {
             }
         }
         let Some(job) = self.job(id) else { return };
-        let (delegator, may_have_arrived) = (job.delegator, job.is_in_doubt());
+        let delegator = job.delegator;
+        let may_have_arrived = job.is_in_doubt();
         match delegator {
             // Unlike a void, this result tells the delegator of the doubt. The job stays in doubt
             // here too, in case this server has to report it to the client.

@@ -130,7 +130,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Replies "wanted" (**w**) if the document is in transit to this server, and "void" (**x**)
     /// otherwise.
     fn reply_wanted_or_void(&mut self, id: JobId, link: HandoverLink) {
-        let (round, side) = (link.round, HandoverSide::Taker);
+        let round = link.round;
+        let side = HandoverSide::Taker;
         let wanted = Message::Wanted { job: id, round, side };
         let void = Message::Void { job: id, round, side };
         let is_in_transit = self.check_in_transit(id, link);

@@ -349,8 +349,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Updates the verdict on a peer after a probe call. `CallEnd::Complete` means that the peer
     /// answered, and `CallEnd::Broken` that it is down.
     pub(super) fn on_probe_ended(&mut self, id: ServerId, end: CallEnd) {
-        let (check_after, silence_timeout) =
-            (self.settings.check_after, self.settings.silence_timeout());
+        let check_after = self.settings.check_after;
+        let silence_timeout = self.settings.silence_timeout();
         let busy_is_dead = self.has_mutant(Mutant::BusyIsDead);
         let Some(peer) = self.peer(id) else { return };
         let previous = peer.reachability;
@@ -432,8 +432,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if !diagnosis.unusable.has(Part::Modem) && diagnosis.free.lines_in_all > 0 {
             return;
         }
-        let (check_after, silence_timeout) =
-            (self.settings.check_after, self.settings.silence_timeout());
+        let check_after = self.settings.check_after;
+        let silence_timeout = self.settings.silence_timeout();
         let heard = self.server.peers.iter().filter(|peer| peer.is_on_lan()).count();
         let has_majority = 2 * heard >= self.server.peers.len();
         let risks_duplicates = self.is_replicating()
@@ -503,7 +503,8 @@ impl<O: Outbox> StepContext<'_, O> {
         for id in self.job_ids() {
             let Some(job) = self.job(id) else { continue };
             let is_to_peer = |link: &HandoverLink| link.peer == peer;
-            let (delegator, spare_copy) = (job.delegator.filter(is_to_peer), job.spare_copy);
+            let delegator = job.delegator.filter(is_to_peer);
+            let spare_copy = job.spare_copy;
             let is_peer_the_helper = job.helper_link().as_ref().is_some_and(is_to_peer);
             if let Some(link) = delegator {
                 self.request_status(id, link, HandoverSide::Taker);

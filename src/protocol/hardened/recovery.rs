@@ -66,7 +66,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.is_replicating() {
             return self.enlist_all_peers(id);
         }
-        let (own_id, has_peers) = (self.server.setup.id, !self.server.peers.is_empty());
+        let own_id = self.server.setup.id;
+        let has_peers = !self.server.peers.is_empty();
         if let Some(job) = self.job(id).filter(|job| has_peers && job.is_owned_active_outbound()) {
             job.claimed_from = Some(own_id);
         }

@@ -62,7 +62,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Notifies the client of a received fax (message **e**), through any server that is up.
     pub(super) fn notify_received(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (contact_server, client) = (self.pool.contact_server(job.client), job.client);
+        let contact_server = self.pool.contact_server(job.client);
+        let client = job.client;
         if let Some(inbound) = self.inbound(id) {
             inbound.phase = InboundPhase::Notifying(contact_server);
             self.pool.receiving.remove(&id);

@@ -109,7 +109,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                 _ => {}
             },
             JobTask::Receive(inbound) => {
-                let (phase, delivery) = (inbound.phase, inbound.delivery);
+                let phase = inbound.phase;
+                let delivery = inbound.delivery;
                 if phase == InboundPhase::Notifying(Some(server_id)) {
                     self.notify_received(id);
                 }

@@ -62,7 +62,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Arms the job's send-time and expiry timers on a server that is up.
     pub(super) fn arm_timers(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (timer_server, expires) = (self.pool.contact_server(job.client), job.options.expires);
+        let timer_server = self.pool.contact_server(job.client);
+        let expires = job.options.expires;
         let is_deferred =
             matches!(&job.task, JobTask::Send(it) if it.phase == OutboundPhase::Deferred);
         if let Some(job) = self.pool.jobs.get_mut(&id) {
@@ -80,7 +81,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// call fails. An image that the client has requested is kept until it is delivered.
     pub(super) fn on_expired(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get_mut(&id) else { return };
-        let (stored_at, timer_server) = (job.stored_at, job.timer_server);
+        let stored_at = job.stored_at;
+        let timer_server = job.timer_server;
         match &mut job.task {
             JobTask::Send(outbound) => {
                 match outbound.phase {
@@ -242,7 +244,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Notifies the client of the result, through any server that is up.
     pub(super) fn notify_result(&mut self, id: JobId, result: CallResult) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (contact_server, client) = (self.pool.contact_server(job.client), job.client);
+        let contact_server = self.pool.contact_server(job.client);
+        let client = job.client;
         if let Some(outbound) = self.outbound(id) {
             outbound.phase = OutboundPhase::Notifying(contact_server, result);
         }

@@ -126,7 +126,9 @@ impl<O: Outbox> PatentStep<'_, O> {
         let is_at_helper =
             |fax: &&mut Fax| fax.destination.is_some() && fax.location == FaxLocation::At(helper);
         let Some(fax) = self.fax(id).filter(is_at_helper) else { return };
-        let (shortage, is_expired, stored) = (fax.sharing.forwarded_for, fax.overdue, fax.stored);
+        let shortage = fax.sharing.forwarded_for;
+        let is_expired = fax.overdue;
+        let stored = fax.stored;
         fax.location = FaxLocation::Local;
         if !stored {
             return self.spooler().finish(id, CallResult::DiskFailed);

@@ -75,7 +75,9 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         }
         self.server.last_round += 1;
         fax.sharing.round = self.server.last_round;
-        let (awaited, answered, offers) = (Peers::new(), SmallVec::new(), SmallVec::new());
+        let awaited = Peers::new();
+        let answered = SmallVec::new();
+        let offers = SmallVec::new();
         let stage = InquiryStage::Collecting;
         let queue_offers = SmallVec::new();
         let inquiry = Inquiry { shortage, stage, unasked, queue_offers, awaited, answered, offers };

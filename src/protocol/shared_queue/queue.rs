@@ -620,7 +620,8 @@ impl<O: Outbox> QueueStep<'_, O> {
             self.mark_used(from);
         }
         let Some(outbound) = self.outbound_job_mut(id) else { return };
-        let (phase, home) = (outbound.phase, outbound.home.index());
+        let phase = outbound.phase;
+        let home = outbound.home.index();
         if matches!(phase, SendPhase::Finished(_)) || !is_assignee && result != CallResult::Sent {
             return;
         }

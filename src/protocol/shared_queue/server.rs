@@ -109,7 +109,8 @@ struct UploadInfo {
 impl UploadInfo {
     /// Describes a fax received from a fax machine.
     fn received(client: ClientId) -> Self {
-        let (options, request) = (JobOptions::PLAIN, Request::Keep(client));
+        let options = JobOptions::PLAIN;
+        let request = Request::Keep(client);
         Self { client, options, request, is_submitted: false, may_be_queued: false }
     }
 }
@@ -291,7 +292,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
     }
 
     fn send_heartbeat(&mut self, queue: ServerId) {
-        let (to, message) = (Node::Server(queue), HEARTBEAT);
+        let to = Node::Server(queue);
+        let message = HEARTBEAT;
         self.out.put(Output::Send { to, message, way: Medium::Lan });
         self.out.put(Output::Arm { timer: Timer::Heartbeat, span: self.settings.heartbeat });
     }
@@ -315,8 +317,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
             if can_work { diagnosis.free.lines.saturating_sub(jobs_needing_line) } else { 0 };
         if self.server.reported_lines.replace(lines) != Some(lines) {
             self.server.last_round += 1;
-            let (last_assignment, sequence_number) =
-                (self.server.last_assignment, self.server.last_round);
+            let last_assignment = self.server.last_assignment;
+            let sequence_number = self.server.last_round;
             self.send_to_queue(Message::CanTake {
                 lines,
                 taken: last_assignment,
@@ -410,7 +412,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.out.put(Output::Disarm(Timer::Retry(id)));
         self.server.last_round += 1;
         let UploadInfo { client, options, request, .. } = info;
-        let (round, purpose) = (self.server.last_round, HandoverPurpose::Help);
+        let round = self.server.last_round;
+        let purpose = HandoverPurpose::Help;
         let header = Header { round, purpose, handling: options, ..Header::of_client(client) };
         self.send_to_queue(Message::Image { job: id, request, header });
     }
@@ -446,7 +449,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
         if document.may_be_queued {
             return;
         }
-        let (to, client) = (self.server.queue, document.client);
+        let to = self.server.queue;
+        let client = document.client;
         self.out.put(Output::Abort { job: id, to });
         self.out.put(Output::Disarm(Timer::Retry(id)));
         if matches!(document.request, Request::Send(_)) {

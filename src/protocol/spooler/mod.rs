@@ -427,8 +427,10 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// Moves a fax to `phase` and performs that phase's entry action.
     pub(super) fn enter_phase(&mut self, id: JobId, phase: FaxPhase) {
         let Some(fax) = self.spooler.faxes.get_mut(id) else { return };
-        let (destination, client, location, options) =
-            (fax.destination, fax.client, fax.location, fax.options);
+        let destination = fax.destination;
+        let client = fax.client;
+        let location = fax.location;
+        let options = fax.options;
         if mem::replace(&mut fax.phase, phase) == FaxPhase::WaitingForLine {
             self.spooler.waiting_for_line.remove(options.priority, id);
         }

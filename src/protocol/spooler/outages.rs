@@ -78,7 +78,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     pub(super) fn recover(&mut self, id: JobId) {
         let config = self.config;
         let Some(fax) = self.fax(id) else { return };
-        let (phase, is_outgoing) = (fax.phase, fax.destination.is_some());
+        let phase = fax.phase;
+        let is_outgoing = fax.destination.is_some();
         if fax.options.expires && config.expiry == ExpiryPolicy::ArmOnce {
             // The fax may have expired during the outage. Marking it as deferred makes it wait for
             // its send-time timer before it is dialled. That gives the expiry timer a chance to

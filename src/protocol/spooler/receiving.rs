@@ -151,7 +151,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         let accepts_late_confirmation = self.config.tolerates_lost_replies;
         let Some(fax) = self.fax(id).filter(|fax| fax.destination.is_none()) else { return };
         if fax.phase == FaxPhase::Delivering || accepts_late_confirmation && !fax.is_receiving() {
-            let (client, requester) = (fax.client(), fax.requester);
+            let client = fax.client();
+            let requester = fax.requester;
             self.remove(id);
             if self.config.notify == NotifyPolicy::UntilAcknowledged {
                 self.out.put(Output::Disarm(Timer::Retry(id)));

@@ -53,7 +53,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         id: JobId,
         end: CallEnd,
     ) -> Option<(JobId, Part)> {
-        let (retries, reports_in_doubt) = (self.retries, self.config.tolerates_lost_replies);
+        let retries = self.retries;
+        let reports_in_doubt = self.config.tolerates_lost_replies;
         let fax = self.fax(id)?;
         let Some(result) = end.result() else {
             if fax.overdue {

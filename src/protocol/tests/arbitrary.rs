@@ -42,7 +42,8 @@ fn term() -> impl Strategy<Value = Term> {
 }
 
 fn free_capacity() -> FreeCapacity {
-    let (free_space, disk_size) = (Bytes::new(7), Bytes::new(9));
+    let free_space = Bytes::new(7);
+    let disk_size = Bytes::new(9);
     FreeCapacity {
         memory: free_space,
         memory_in_all: disk_size,
@@ -54,7 +55,8 @@ fn free_capacity() -> FreeCapacity {
 }
 
 fn message() -> impl Strategy<Value = Message> {
-    let (free, space) = (free_capacity(), Bytes::ZERO);
+    let free = free_capacity();
+    let space = Bytes::ZERO;
     let to = FacsimileId(0);
     let client = ClientId(0);
     let purpose = prop::sample::select(vec![
@@ -105,7 +107,8 @@ fn message() -> impl Strategy<Value = Message> {
         1 => (job(), term()).prop_map(|(job, term)| Message::Adopted { job, term }),
         1 => (0..3_u32).prop_map(|open_from| Message::Heartbeat { open_from }),
         1 => parts().prop_map(move |unusable| {
-            let (waiting, call_cost) = (1, crate::base::units::Span::ZERO);
+            let waiting = 1;
+            let call_cost = crate::base::units::Span::ZERO;
             Message::State(StateReport { unusable, free, waiting, call_cost })
         }),
         1 => (0..3_u32).prop_map(|taken| Message::WorkWanted { lines: 1, taken }),
@@ -149,7 +152,8 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         3 => (job(), any::<bool>()).prop_map(|(job, is_last)| Input::Page { job, last: is_last }),
         3 => (job(), call_end).prop_map(|(job, call_end)| Input::CallEnded { job, end: call_end }),
         6 => (diagnosis_reason(), parts(), any::<bool>()).prop_map(move |(reason, unusable, fits)| {
-            let (free, size) = (free_capacity(), Bytes::new(7));
+            let free = free_capacity();
+            let size = Bytes::new(7);
             let diagnosis = DiagnosisResult { unusable, fits, free, size };
             Input::Diagnosed { subject: reason, findings: diagnosis }
         }),

@@ -18,7 +18,8 @@ fn step(spooler: &mut FaxSpooler, input: Input) -> Vec<Output> {
 #[test]
 fn fax_is_encoded_again_only_after_a_failure() {
     let mut spooler = FaxSpooler::new(RetryPolicy::default());
-    let (request, header) = (Request::Send(FacsimileId(0)), Header::of_client(ClientId(0)));
+    let request = Request::Send(FacsimileId(0));
+    let header = Header::of_client(ClientId(0));
     let message = Message::Image { job: JOB, request, header };
     let submitted = Input::Received { from: Node::Client(ClientId(0)), message };
     // `Output::Code` requests that the fax be encoded.

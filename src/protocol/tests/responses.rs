@@ -42,7 +42,8 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
             }
         }
         Output::Diagnose { parts, subject } | Output::Reserve { parts, subject, .. } => {
-            let (line, disk) = (Parts::of(&[Part::Line]), Parts::of(&[Part::Disk]));
+            let line = Parts::of(&[Part::Line]);
+            let disk = Parts::of(&[Part::Disk]);
             inputs.extend([Parts::NONE, line, disk, parts].map(|unusable| {
                 // The document fits unless all the parts in question are unusable.
                 let fits = unusable != parts;
@@ -90,7 +91,8 @@ fn peer_replies(message: Message, peer: crate::base::ids::ServerId) -> Vec<Messa
         Message::Answer { job, round, usable: true, .. } => {
             let header =
                 |purpose| Header { round, purpose, term, ..Header::of_client(ClientId(0)) };
-            let (to, client) = (FacsimileId(0), ClientId(0));
+            let to = FacsimileId(0);
+            let client = ClientId(0);
             let document_messages = |purpose| {
                 let header = header(purpose);
                 let incoming_fax = Message::Image { job, request: Request::Keep(client), header };
@@ -107,8 +109,11 @@ fn peer_replies(message: Message, peer: crate::base::ids::ServerId) -> Vec<Messa
         | Message::Assigned { job, round, .. }
         | Message::Claim { job, round, .. }
         | Message::ReceptionComplete { job, round } => {
-            let (next_round, purpose) = (round + 1, HandoverPurpose::Help);
-            let (shortage, space, result) = (Part::Line, Bytes::ZERO, CallResult::Sent);
+            let next_round = round + 1;
+            let purpose = HandoverPurpose::Help;
+            let shortage = Part::Line;
+            let space = Bytes::ZERO;
+            let result = CallResult::Sent;
             let status_messages = |side| {
                 let void = Message::Void { job, round, side };
                 [

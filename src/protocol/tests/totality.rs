@@ -136,8 +136,10 @@ proptest! {
         policy in policy(),
         inputs in prop::collection::vec(input(), 1..40),
     ) {
-        let (mut original, mut restored) = (new_server(&policy), new_server(&policy));
-        let (mut original_outputs, mut restored_outputs) = (Vec::new(), Vec::new());
+        let mut original = new_server(&policy);
+        let mut restored = new_server(&policy);
+        let mut original_outputs = Vec::new();
+        let mut restored_outputs = Vec::new();
         for (index, input) in inputs.iter().enumerate() {
             original.step(&policy, *input, &mut original_outputs);
             if index % 16 == 15 {
@@ -180,7 +182,8 @@ proptest! {
         inputs in prop::collection::vec((input(), any::<u16>()), 30..120),
     ) {
         let mut server = new_server(&policy);
-        let (mut responses, mut outputs) = (Vec::new(), Vec::new());
+        let mut responses = Vec::new();
+        let mut outputs = Vec::new();
         for (input, choice) in inputs {
             // Four times in five, pick one of the 40 latest responses. Otherwise, or if that
             // response does not exist yet, use the arbitrary input.

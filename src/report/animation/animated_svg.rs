@@ -39,7 +39,8 @@ impl Animator<'_> {
     /// the value from then on.
     fn animate_attribute<V: Display>(&self, attribute: &str, steps: &[(u64, V)]) -> String {
         let duration = self.pacing.duration();
-        let (mut values, mut times) = (String::new(), String::new());
+        let mut values = String::new();
+        let mut times = String::new();
         for (index, (at, value)) in steps.iter().enumerate() {
             // Skip a step that the next one replaces at once, or that lies beyond the end.
             if steps.get(index + 1).is_some_and(|(next, _)| next == at) || *at >= duration {
@@ -221,7 +222,8 @@ pub(crate) fn render_animated_svg(recording: &Recording<'_>) -> Option<String> {
     }
     let map = MapLayout::new(&recording.network, MAX_MAP_WIDTH);
     let animator = Animator { recording, pacing: Pacing::new(recording) };
-    let [width, height] = [map.size[0], map.size[1] + CAPTION_HEIGHT];
+    let width = map.size[0];
+    let height = map.size[1] + CAPTION_HEIGHT;
     let tokens: String =
         (0..recording.transfers.len()).map(|index| animator.render_transfer(&map, index)).collect();
     let captions = animator.render_captions([20, map.size[1] + 10]);

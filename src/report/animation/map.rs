@@ -113,7 +113,9 @@ impl MapLayout {
         }
         // `phone_y` is the y coordinate of the PSTN wire above the current row, and `column` is the
         // row's first free column.
-        let (mut phone_y, mut column, mut bottom) = (PSTN_Y, 0, PSTN_Y);
+        let mut phone_y = PSTN_Y;
+        let mut column = 0;
+        let mut bottom = PSTN_Y;
         for lan in 0..network.lans.len() {
             let is_on_lan = |it: &usize| network.servers[*it].lan == lan;
             let servers: Vec<_> = (0..network.servers.len()).filter(is_on_lan).collect();
@@ -128,7 +130,8 @@ impl MapLayout {
             }
             let left = MARGIN + column * (self.card_size[0] + GAP);
             column += lan_columns;
-            let (mut segment_end, mut row_y) = ([left, phone_y], phone_y);
+            let mut segment_end = [left, phone_y];
+            let mut row_y = phone_y;
             // A LAN without servers still gets one empty row, so that it is drawn.
             for row in servers.chunks(columns as usize).chain(servers.is_empty().then_some(&[][..]))
             {
@@ -161,12 +164,14 @@ impl MapLayout {
     /// LAN segment.
     fn place_server_row(&mut self, lan: usize, servers: &[usize], [left, phone_y]: Point) -> Point {
         let [width, height] = self.card_size;
-        let (top, right) = (phone_y + self.card_margins[0], self.size[0] - 8);
+        let top = phone_y + self.card_margins[0];
+        let right = self.size[0] - 8;
         let lan_y = top + height + self.card_margins[1];
         for (index, &server) in servers.iter().enumerate() {
             let x = left + index as i32 * (width + GAP);
             self.cards[server] = [x, top];
-            let (lan_x, phone_x) = (x + width / 4, x + width * 3 / 4);
+            let lan_x = x + width / 4;
+            let phone_x = x + width * 3 / 4;
             self.backbone_paths[0][server] =
                 vec![[lan_x, top + height], [lan_x, lan_y], [right, lan_y]];
             self.backbone_paths[1][server] = vec![[phone_x, top], [phone_x, phone_y], [8, phone_y]];
@@ -234,7 +239,9 @@ impl MapLayout {
             self.lan_segments.iter().map(|(_, from, to)| (from[1], from[0], to[0])).collect();
         segments.stable_sort();
         for row in segments.chunk_by(|a, b| a.0 == b.0) {
-            let (y, left, mut right_x) = (row[0].0, row[0].1, row[row.len() - 1].2);
+            let y = row[0].0;
+            let left = row[0].1;
+            let mut right_x = row[row.len() - 1].2;
             if top_lan_y != bottom_lan_y {
                 right_x = right;
                 let phone_y = y - row_height;
@@ -269,8 +276,8 @@ impl MapLayout {
     /// connected.
     pub(super) fn route(&self, [from, to]: [usize; 2], via_pstn: bool) -> Vec<Point> {
         let backbone_paths = &self.backbone_paths[usize::from(via_pstn)];
-        let (mut from_path, mut to_path) =
-            (backbone_paths[from].clone(), backbone_paths[to].clone());
+        let mut from_path = backbone_paths[from].clone();
+        let mut to_path = backbone_paths[to].clone();
         if from_path.is_empty() || to_path.is_empty() {
             return Vec::new();
         }

@@ -30,7 +30,9 @@ impl Pacing {
         }
         events.extend(recording.transfers.iter().map(|it| (it.start, true)));
         let mut keyframes = vec![[0, 0]];
-        let (mut previous_at, mut playback, mut after_major) = (0, 0, false);
+        let mut previous_at = 0;
+        let mut playback = 0;
+        let mut after_major = false;
         for (at, is_major) in events {
             if at > previous_at {
                 // The first gap is the lead-in, unless a major event at time 0 needs time to be
@@ -52,7 +54,8 @@ impl Pacing {
     /// Converts the simulated time `instant` to playback time.
     pub(super) fn playback_time(&self, instant: u64) -> u64 {
         let next = self.0.partition_point(|[at, _]| *at <= instant).clamp(1, self.0.len() - 1);
-        let ([from, playback_from], [to, playback_to]) = (self.0[next - 1], self.0[next]);
+        let [from, playback_from] = self.0[next - 1];
+        let [to, playback_to] = self.0[next];
         let scaled_offset =
             u128::from(instant.min(to) - from) * u128::from(playback_to - playback_from);
         playback_from + (scaled_offset / u128::from(to - from)) as u64

@@ -119,7 +119,8 @@ fn write_server_card(
     overlay: &Animator<'_>,
 ) {
     let server = &network.servers[index];
-    let ([x, y], [width, height]) = (map.cards[index], map.card_size);
+    let [x, y] = map.cards[index];
+    let [width, height] = map.card_size;
     let _ = write!(
         svg,
         "<g class=\"server\"><title>{0}</title><rect class=\"card\" x=\"{x}\" y=\"{y}\" width=\"{width}\" \

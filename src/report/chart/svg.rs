@@ -117,7 +117,8 @@ impl SvgChart {
     /// width of `size`, and leaves its title to a caption.
     pub(crate) fn to_svg(&self, size: Size) -> String {
         let is_printed = size.mm_per_unit.is_some();
-        let [width, height] = [self.width_in(size), self.height];
+        let width = self.width_in(size);
+        let height = self.height;
         let positions = self.legend_positions(width);
         let header_height = self.header_height(size);
         let legend_top = if is_printed { 0 } else { 30 } - header_height;
@@ -177,7 +178,8 @@ impl SvgChart {
     /// Returns the position of each entry of the legend, in rows of this `width`.
     fn legend_positions(&self, width: i32) -> Vec<[i32; 2]> {
         let mut positions = Vec::new();
-        let [mut x, mut y] = [0, 0];
+        let mut x = 0;
+        let mut y = 0;
         for entry in &self.legend {
             let entry_width = 34 + text_width(&entry.label, 12.0) as i32;
             if x > 0 && x + entry_width > width {

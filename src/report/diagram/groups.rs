@@ -145,7 +145,8 @@ fn partition(wiring: &Wiring, detail: Detail) -> Option<Vec<usize>> {
 
 /// Numbers distinct `keys` from 0, in the order of their first occurrence.
 fn number_distinct<K: Ord>(keys: impl Iterator<Item = K>) -> Vec<usize> {
-    let (mut known, mut numbers) = (CompactMap::new(), Vec::new());
+    let mut known = CompactMap::new();
+    let mut numbers = Vec::new();
     for key in keys {
         let next = known.len();
         numbers.push(*known.entry(key).or_insert(next));

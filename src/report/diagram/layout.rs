@@ -126,7 +126,8 @@ impl<'g> Layout<'g> {
     }
 
     fn place_boxes(&mut self, marks_of: MarksOf<'_>) {
-        let (groups, dimensions) = (self.groups, self.dimensions);
+        let groups = self.groups;
+        let dimensions = self.dimensions;
         let rows = assign_rows(groups, &self.framed);
         let mut columns = vec![SERVER_COLUMN; groups.all.len()];
         for (column, members) in rows.iter().flat_map(|row| row.iter().enumerate()) {
@@ -150,7 +151,8 @@ impl<'g> Layout<'g> {
 
     /// Returns the box of `group`, still without its vertical position.
     fn card(&self, group: usize, column: usize, marks_of: MarksOf<'_>) -> Card {
-        let (dimensions, (left, width)) = (self.dimensions, self.dimensions.columns[column]);
+        let dimensions = self.dimensions;
+        let (left, width) = self.dimensions.columns[column];
         let mut lines = Vec::new();
         for (style, text) in cards::texts(self.groups, group, &self.framed) {
             let wrapped = wrap(&text, dimensions.characters(width, style));
@@ -197,7 +199,9 @@ impl<'g> Layout<'g> {
     /// Puts the frames around their members. Returns the domains whose frame holds nothing else, and
     /// has space for its title.
     fn place_frames(&mut self) -> Vec<usize> {
-        let (groups, dimensions, mut valid) = (self.groups, self.dimensions, Vec::new());
+        let groups = self.groups;
+        let dimensions = self.dimensions;
+        let mut valid = Vec::new();
         for &domain in &self.framed {
             let members = groups.sources(domain, Relation::InDomain);
             let areas = members.iter().map(|&member| self.cards[member].area);
@@ -213,7 +217,8 @@ impl<'g> Layout<'g> {
             };
             let mut obstacles = (0..groups.all.len()).filter(is_obstacle);
             let is_clear = obstacles.all(|it| !self.cards[it].area.overlaps(area));
-            let (card, name) = (&mut self.cards[domain], groups.names(domain)[0]);
+            let card = &mut self.cards[domain];
+            let name = groups.names(domain)[0];
             let figure = card.marks.first().map_or(0, |(mark, _)| mark.figure.chars().count() + 2);
             let characters = dimensions.characters(area.right - area.left, TextStyle::Name);
             if is_clear && area.left >= 0 && name.chars().count() + figure <= characters {
@@ -275,7 +280,8 @@ fn assign_rows(groups: &Groups<'_>, framed: &[usize]) -> Vec<Row> {
         let last_row = rows.len() - 1;
         let [first, last] =
             [wired.iter().min(), wired.iter().max()].map(|it| *it.unwrap_or(&last_row));
-        let (middle, is_bridge) = (first.midpoint(last), groups.all[group].kind == Kind::Bridge);
+        let middle = first.midpoint(last);
+        let is_bridge = groups.all[group].kind == Kind::Bridge;
         // The row of a LAN without servers has space for what belongs to the rows around it.
         let is_free = !is_bridge && rows[middle][SERVER_COLUMN].is_empty();
         let row = if first == last || is_free { middle } else { first.midpoint(last - 1) | 1 };
@@ -298,7 +304,8 @@ fn assign_rows(groups: &Groups<'_>, framed: &[usize]) -> Vec<Row> {
 /// Splits `text` into lines of at most `width` characters: after commas if possible, and else at
 /// spaces or hyphens.
 fn wrap(text: &str, width: usize) -> Vec<String> {
-    let (mut lines, mut rest) = (Vec::new(), text);
+    let mut lines = Vec::new();
+    let mut rest = text;
     while let Some((end, _)) = rest.char_indices().nth(width) {
         let after = |pattern: &str| rest[..end].rfind(pattern).map(|at| at + 1);
         let at_space = rest[end..].starts_with(' ').then_some(end).or_else(|| after(" "));

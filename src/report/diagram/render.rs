@@ -67,7 +67,8 @@ fn rectangle(class: &str, area: Rectangle, style: Option<String>) -> Html {
 
 fn wire(layout: &Layout<'_>, from: usize, to: usize) -> Html {
     let kind = layout.groups.all[from].kind;
-    let (start, end) = (layout.cards[from].area, layout.cards[to].area);
+    let start = layout.cards[from].area;
+    let end = layout.cards[to].area;
     let path = if start.left == end.left {
         let (upper, lower) = if start.top < end.top { (start, end) } else { (end, start) };
         // The titles of frames are on the left.
@@ -77,7 +78,8 @@ fn wire(layout: &Layout<'_>, from: usize, to: usize) -> Html {
             if start.left < end.left { (start.right, end.left) } else { (start.left, end.right) };
         let y1 = start.top.midpoint(start.bottom);
         // Straight if possible, and else to the nearest end of the other box.
-        let (y2, middle) = (y1.clamp(end.top + 8, end.bottom - 8), x1.midpoint(x2));
+        let y2 = y1.clamp(end.top + 8, end.bottom - 8);
+        let middle = x1.midpoint(x2);
         format!("M{x1} {y1}C{middle} {y1} {middle} {y2} {x2} {y2}")
     };
     html! { path class=(wire_class(kind)) d=(path) {} }

@@ -34,8 +34,8 @@ fn generate_site(seed: u64) -> Scenario {
     let names = |stem: &str, count: usize| {
         (b'a'..).take(count).map(|it| format!("{stem}-{}", it as char)).collect::<Vec<_>>()
     };
-    let (lans, servers) =
-        (names("lan", random.random_range(1..5)), names("fax", random.random_range(1..6)));
+    let lans = names("lan", random.random_range(1..5));
+    let servers = names("fax", random.random_range(1..6));
     let [trunks, numbers, domains] =
         ["sip", "number", "site"].map(|stem| names(stem, random.random_range(0..3)));
     let mut text = "traffic = [{ rate = '1 /h' }]\n".to_owned();
@@ -149,8 +149,9 @@ fn boxes_are_wired_as_the_scenario_says() {
 
 #[test]
 fn boxes_are_apart_and_frames_hold_exactly_their_parts() {
-    let (mut frames, marks_of) =
-        (0, |_: Kind, _: &[&str]| vec![Mark { figure: "12 / 345".to_owned(), ..Mark::default() }]);
+    let mut frames = 0;
+    let marks_of =
+        |_: Kind, _: &[&str]| vec![Mark { figure: "12 / 345".to_owned(), ..Mark::default() }];
     let sites = quick_or_full(120, 400);
     for (seed, dimensions) in
         (0..sites).zip([Dimensions::WIDE, Dimensions::NARROW].into_iter().cycle())

@@ -447,7 +447,8 @@ fn with_series(panels: &[CurvePanel], first: usize, count: usize) -> Vec<CurvePa
 /// Returns whether the ascending `values` are all positive, and most of them would crowd into the
 /// lowest tenth of a linear axis, as with 1, 10 and 100.
 fn needs_logarithmic_axis(values: &[f64]) -> bool {
-    let (first, last) = (values[0], values[values.len() - 1]);
+    let first = values[0];
+    let last = values[values.len() - 1];
     let crowded_count =
         values.iter().filter(|&&value| value - first < (last - first) / 10.0).count();
     first > 0.0 && values.len() > 2 && crowded_count * 2 > values.len()

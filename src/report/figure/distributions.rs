@@ -17,7 +17,8 @@ pub(in crate::report) const TIME_TICKS: [f64; 19] = [
 pub(in crate::report) fn render_cdfs(curves: &[(&str, &[(f64, f64)])]) -> (Html, Vec<LegendEntry>) {
     let durations =
         || curves.iter().flat_map(|(_, points)| points.iter().map(|(seconds, _)| *seconds));
-    let (low, high) = (durations().fold(f64::INFINITY, f64::min), durations().fold(0.0, f64::max));
+    let low = durations().fold(f64::INFINITY, f64::min);
+    let high = durations().fold(0.0, f64::max);
     // Widen the range to the next tick below and the next tick above.
     let low = TIME_TICKS.iter().copied().filter(|tick| *tick <= low).fold(TIME_TICKS[0], f64::max);
     let high = TIME_TICKS

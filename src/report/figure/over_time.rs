@@ -119,7 +119,8 @@ const LONG_TICK_DAYS: [u32; 9] = [14, 30, 60, 100, 365, 730, 1_825, 3_650, 7_300
 /// day. Returns `None` if the start time is unknown or no tick interval suits the axis.
 fn wall_clock_ticks(axis: TimeAxis, max_intervals: f64) -> Option<Vec<(f64, String)>> {
     let TimeAxis { from, until, start } = axis;
-    let (start, length) = (start?, until - from);
+    let start = start?;
+    let length = until - from;
     let step = TICK_STEPS.into_iter().map(f64::from).find(|step| length / step <= max_intervals);
     // Weekly ticks would all have the same label.
     let step = step.filter(|step| length >= *step && *step < 604_800.0)?;

@@ -197,8 +197,10 @@ struct TimeBreakdownJson {
 }
 
 pub(crate) fn render(results: &Results) -> String {
-    let (record, findings) = (&results.record, &results.record.findings);
-    let (faxes, causes) = (findings.faxes, &findings.causes);
+    let record = &results.record;
+    let findings = &results.record.findings;
+    let faxes = findings.faxes;
+    let causes = &findings.causes;
     let harms = if causes.harms.is_empty() { &findings.harms } else { &causes.harms };
     let metrics = results.values().into_iter().map(|it| (it.name, it.value.map(round_portably)));
     let accounts = worst_first(&record.outage_accounts);

@@ -220,7 +220,8 @@ pub(crate) fn render(
     changes: &[FileChanges],
     warnings: &[String],
 ) -> String {
-    let (table, plan) = (study.table, study.table.plan);
+    let table = study.table;
+    let plan = study.table.plan;
     let by_variation = study.rankings(Dimension::Variation).iter();
     let gaps = by_variation.flat_map(|ranking| ranking.from_baseline.values());
     let rankings = study.rankings(study.subject).iter();
@@ -252,7 +253,8 @@ fn alternative_json(plan: &StudyPlan, alternative: Alternative) -> AlternativeJs
 
 fn finding_json<'a>(study: &RankedStudy<'a>, finding: &Finding) -> FindingJson<'a> {
     let Finding { at, mean, difference, correlation } = *finding;
-    let ([variation, policy, metric], plan) = (at, study.table.plan);
+    let [variation, policy, metric] = at;
+    let plan = study.table.plan;
     let StudyMetric { name, exact, .. } = &plan.metrics[metric];
     FindingJson {
         alternative: alternative_json(plan, Alternative { variation, policy }),
@@ -336,7 +338,8 @@ fn mean_json(table: FindingsTable<'_>, at: FindingIndex) -> MeanJson<'_> {
 }
 
 fn conclusion_json<'a>(study: &RankedStudy<'a>) -> ConclusionJson<'a> {
-    let (table, conclusion) = (study.table, &study.conclusion);
+    let table = study.table;
+    let conclusion = &study.conclusion;
     let means = |indices: &[FindingIndex]| indices.iter().map(|&at| mean_json(table, at)).collect();
     let name = |variation: &usize| table.plan.variations[*variation].name.as_str();
     ConclusionJson {

@@ -106,7 +106,8 @@ impl RankedStudy<'_> {
         alternatives.iter().find(|(_, means)| means.is_some())?;
         let outages = match &self.context.sole_outage {
             Some((failed, duration)) => {
-                let [name, duration] = [super::name(failed), super::duration(*duration)];
+                let name = super::name(failed);
+                let duration = super::duration(*duration);
                 format!("{name}, {} for {duration}", super::state(failed))
             }
             None => "Outages".to_owned(),

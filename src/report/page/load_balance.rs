@@ -41,7 +41,8 @@ pub(in crate::report) fn chart(servers: &[ServerLoad]) -> SvgChart {
     let most_busy =
         shown.iter().map(|server| server.line_utilisation).fold(f64::MIN_POSITIVE, f64::max);
     let most_faxes = shown.iter().map(|server| server.faxes).fold(f64::MIN_POSITIVE, f64::max);
-    let (mut rows, mut y) = (Vec::new(), 18);
+    let mut rows = Vec::new();
+    let mut y = 18;
     for server in shown {
         rows.push(html! { line.g x2="100%" y1=(y) y2=(y) {} text y=(y + 15) { (abbreviate(&server.name, 40)) } });
         y += 21;

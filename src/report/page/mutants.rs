@@ -49,7 +49,8 @@ pub(crate) fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> 
     out.write_record(["mutant", "fault", "invariant", "steps", "states", "runs"])?;
     let cell = |value: Option<u64>| value.map_or(String::new(), |value| value.to_string());
     for &MutantResult { mutant, fault, invariant, steps, states, runs } in results {
-        let (steps, states) = (cell(steps.map(|it| it as u64)), states.to_string());
+        let steps = cell(steps.map(|it| it as u64));
+        let states = states.to_string();
         let invariant = invariant.unwrap_or_default();
         out.write_record([mutant, fault, invariant, &steps, &states, &cell(runs)])?;
     }

@@ -109,7 +109,8 @@ mod tests {
         );
         assert!(run_only.contains("One &lt; two.\n</pre>"), "{run_only}");
         assert!(!run_only.contains("class=\"beside\""), "{run_only}");
-        let (chart, file) = ("<svg>text</svg>".to_owned(), "two.letters".to_owned());
+        let chart = "<svg>text</svg>".to_owned();
+        let file = "two.letters".to_owned();
         let expected = ExpectedChart { chart, file, same: true };
         let page = |expected: &ExpectedChart| {
             html_with_headline(

@@ -306,7 +306,8 @@ impl TimelineBuilder<'_> {
         timeline: &RunTimeline,
         index: usize,
     ) {
-        let (server, activity) = (&record.servers[index], &timeline.servers[index]);
+        let server = &record.servers[index];
+        let activity = &timeline.servers[index];
         let blocked = activity.blocked_calls.iter().sum::<u32>();
         let peak_busy = activity.peak_busy_lines.iter().max().unwrap_or(&0);
         let shows_calls = timeline.calls.is_some() && server.lines <= MAX_INDIVIDUAL_LINES;
@@ -491,8 +492,10 @@ impl TimelineBuilder<'_> {
             kind => outage_label(kind),
         };
         for outage in &outages {
-            let [from, until] = [outage.from, outage.until.unwrap_or(self.series.until())];
-            let (mut y, mut hatch_height) = (top, height);
+            let from = outage.from;
+            let until = outage.until.unwrap_or(self.series.until());
+            let mut y = top;
+            let mut hatch_height = height;
             if let ("line", Some(calls)) = (outage.what, calls) {
                 let is_idle = |line: &i32| {
                     let mut on_line = calls.iter().filter(|call| call.line as i32 == *line);
@@ -515,7 +518,8 @@ impl TimelineBuilder<'_> {
         let [from, until] = times.map(|at| self.position(at));
         let width = (until - from).max(0.002);
         let [start, end] = times.map(|at| self.format_time(at));
-        let (x, width) = (css_percent(from.min(1.0 - width)), css_percent(width));
+        let x = css_percent(from.min(1.0 - width));
+        let width = css_percent(width);
         self.append(html! {
             rect.out x=(x) y=(y) width=(width) height=(height) { title { (label) ", " (start) " to " (end) } }
         });

@@ -112,7 +112,8 @@ fn reason(harm: &Harm, findings: &RunFindings) -> String {
 /// Returns the reason for `harm`, if its failed component itself ended or held these faxes.
 fn direct_failure(harm: &Harm, findings: &RunFindings) -> Option<String> {
     let component = harm.failed_component.as_ref()?;
-    let (name, state) = (component_name(component), describe_outage_state(component, findings));
+    let name = component_name(component);
+    let state = describe_outage_state(component, findings);
     let text = match harm.reason {
         HarmReason::Protocol => format!("after the failure of {name}"),
         HarmReason::Delay(_) => return None,

@@ -32,7 +32,8 @@ pub(super) fn draw(
     let gaps: Vec<_> = gaps.map(|(_, y)| (y - GAP_HEIGHT / 2, y + GAP_HEIGHT / 2)).collect();
     for (index, name) in chart.names.iter().enumerate() {
         draw_lifeline(svg, layout.lifeline_x(index), layout.lifeline_bottom, &gaps);
-        let (x, left) = (layout.lifeline_x(index), layout.lifeline_x(index) - NAME_BOX_WIDTH / 2);
+        let x = layout.lifeline_x(index);
+        let left = layout.lifeline_x(index) - NAME_BOX_WIDTH / 2;
         // CSS classes: `card` is a name box, `b` is bold and `m` is centred.
         let _ = write!(
             svg,

@@ -221,7 +221,8 @@ impl Layout {
 
     /// Returns whether the `text` of a marker fits the page only to the left of its `lifeline`.
     fn is_text_on_left(&self, lifeline: usize, text: &str) -> bool {
-        let (x, width) = (self.lifeline_x(lifeline), text_width(text));
+        let x = self.lifeline_x(lifeline);
+        let width = text_width(text);
         x + TEXT_OFFSET + width > PAGE_WIDTH && width <= x + NAME_BOX_WIDTH / 2 - self.left
     }
 

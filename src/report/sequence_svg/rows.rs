@@ -59,7 +59,8 @@ pub(super) fn draw(svg: &mut String, rows: &[Row], labels: &ChartLabels, layout:
                 draw_mark(svg, *lifeline, *kind, text, y, layout);
             }
             Row::Closing(text) => {
-                let (text, y) = (escape_xml(text), y + 10);
+                let text = escape_xml(text);
+                let y = y + 10;
                 let _ = writeln!(
                     svg,
                     "<text class=\"closing\" x=\"{PADDING}\" y=\"{y}\">{text}</text>"
@@ -100,7 +101,8 @@ fn draw_job_number(svg: &mut String, job: u32, x: usize, y: usize) {
 /// Draws the arrow of a message. It is slanted unless it arrives in the row in which it is sent.
 fn draw_arrow(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let class = medium_class(arrow);
-    let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
+    let from = layout.lifeline_x(arrow.from);
+    let to = layout.lifeline_x(arrow.to);
     // Halfway, the arrow could end on a third lifeline, and seem to be addressed to it.
     let half_column = layout.column_width.min(from.abs_diff(to)) / 2;
     let short_of_receiver = if to > from { to - half_column } else { to + half_column };
@@ -119,12 +121,10 @@ fn draw_arrow(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     match arrow.end {
         ArrowEnd::Arrives(_) => draw_arrowhead(svg, class, (from, y), (end_x, end_y)),
         ArrowEnd::Lost(_) => {
-            let (left, right, top, bottom) = (
-                end_x - CROSS_RADIUS,
-                end_x + CROSS_RADIUS,
-                end_y - CROSS_RADIUS,
-                end_y + CROSS_RADIUS,
-            );
+            let left = end_x - CROSS_RADIUS;
+            let right = end_x + CROSS_RADIUS;
+            let top = end_y - CROSS_RADIUS;
+            let bottom = end_y + CROSS_RADIUS;
             let _ = writeln!(
                 svg,
                 "<path class=\"cross\" d=\"M{left},{top} L{right},{bottom} M{left},{bottom} \
@@ -149,10 +149,13 @@ fn draw_level_arrow(svg: &mut String, class: &str, [from, to]: [usize; 2], y: us
 
 /// Draws the arrowhead of a line that runs from `from` to `tip`.
 fn draw_arrowhead(svg: &mut String, class: &str, from: (usize, usize), tip: (usize, usize)) {
-    let (x, y) = (tip.0 as f64, tip.1 as f64);
-    let (dx, dy) = (x - from.0 as f64, y - from.1 as f64);
+    let x = tip.0 as f64;
+    let y = tip.1 as f64;
+    let dx = x - from.0 as f64;
+    let dy = y - from.1 as f64;
     let length = (dx * dx + dy * dy).sqrt();
-    let (dx, dy) = (dx / length, dy / length);
+    let dx = dx / length;
+    let dy = dy / length;
     // The point that lies `along` pixels behind the tip and `across` pixels to the side of the
     // line.
     let point = |along: f64, across: f64| {
@@ -169,13 +172,15 @@ fn draw_arrowhead(svg: &mut String, class: &str, from: (usize, usize), tip: (usi
 
 /// Draws a timestamp or duration in the left margin.
 fn draw_timestamp(svg: &mut String, text: &str, y: usize, layout: &Layout) {
-    let (x, y) = (layout.left - NAME_BOX_WIDTH / 2 - TEXT_OFFSET, y + 4);
+    let x = layout.left - NAME_BOX_WIDTH / 2 - TEXT_OFFSET;
+    let y = y + 4;
     let _ = writeln!(svg, "<text class=\"at\" x=\"{x}\" y=\"{y}\">{text}</text>");
 }
 
 /// Draws the label of a message.
 fn draw_label(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
-    let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
+    let from = layout.lifeline_x(arrow.from);
+    let to = layout.lifeline_x(arrow.to);
     let half_width = arrow.label_width() / 2;
     // The label goes beside the sender, clear of the lifelines and bars that the arrow crosses.
     // A label that is wider than its column starts at the left lifeline, so that no bar hides its letter.
@@ -218,6 +223,7 @@ fn draw_mark(
     } else {
         (x + TEXT_OFFSET, "news")
     };
-    let (y, text) = (y + 4, escape_xml(text));
+    let y = y + 4;
+    let text = escape_xml(text);
     let _ = writeln!(svg, "<text class=\"{class}\" x=\"{x}\" y=\"{y}\">{text}</text>");
 }

@@ -60,7 +60,8 @@ pub(crate) fn sentence_for_event<'s>(
             (job, JobEvent::TransferBroken(name(from), name(to)))
         }
         TraceEvent::Disturbed { from, to, message, effect } => {
-            let (from, to) = (scenario.name_of(from), scenario.name_of(to));
+            let from = scenario.name_of(from);
+            let to = scenario.name_of(to);
             // Faults of heartbeats and state reports are omitted, like the messages themselves.
             job_number(&message)?;
             return Some(Sentence::message_fault(from, to, &message, effect));
@@ -230,7 +231,8 @@ fn sentence_for_message<'s>(
 ) -> Option<Sentence<'s>> {
     let scenario = context.scenario;
     let Departure { from, to, way: medium, message, header_only } = departure;
-    let (sender, receiver) = (scenario.name_of(*from), scenario.name_of(*to));
+    let sender = scenario.name_of(*from);
+    let receiver = scenario.name_of(*to);
     match *message {
         Message::WorkWanted { lines, .. } | Message::CanTake { lines, .. } => {
             return Some(Sentence::Network(NetworkEvent::CanTake(sender, receiver, lines)));

@@ -348,7 +348,9 @@ mod tests {
     /// Returns a message from server14 about job 7. Its letter is arbitrary.
     fn message(kind: MessageKind<'_>) -> StoryMessage<'_> {
         let letter = 'y';
-        let (round, header_only, public_line) = (None, false, false);
+        let round = None;
+        let header_only = false;
+        let public_line = false;
         StoryMessage {
             from: "server14",
             job: 7,

@@ -34,7 +34,9 @@ struct Route {
 impl Ambiguity {
     /// Examines `calls`, which `rules` have classified.
     pub(super) fn find(log: &CallLog, calls: &[Leg], rules: &Rules) -> Option<Self> {
-        let (mut routes, mut guessed_calls, mut doubtful_faxes) = (CompactMap::new(), 0, 0);
+        let mut routes = CompactMap::new();
+        let mut guessed_calls = 0;
+        let mut doubtful_faxes = 0;
         for call in calls {
             let mut is_guessed = false;
             for aspect in [Aspect::Kind, Aspect::Direction] {
@@ -140,7 +142,9 @@ impl Display for Ambiguity {
 
 /// Returns a warning if fax or voice was inferred for enough of the line time to change a size.
 pub(super) fn inferred_kinds(calls: &[Leg], rules: &Rules) -> Option<String> {
-    let (mut counts, mut inferred_time, mut fax_time) = ([0; 2], 0.0, 0.0);
+    let mut counts = [0; 2];
+    let mut inferred_time = 0.0;
+    let mut fax_time = 0.0;
     for call in calls {
         let Some(index) = call.rule_for(Aspect::Kind) else { continue };
         // Calls without a duration count equally.

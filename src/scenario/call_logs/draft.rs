@@ -35,7 +35,9 @@ impl ReadOptions {
         }
         files.retain(|(_, text)| text.lines().next().is_some() && !is_hylafax_log(text));
         let texts: Vec<_> = files.iter().map(|(_, text)| text.contents()).collect();
-        let (mut mapping, mut shapes, mut tables) = (self.edited_mapping(), Vec::new(), Vec::new());
+        let mut mapping = self.edited_mapping();
+        let mut shapes = Vec::new();
+        let mut tables = Vec::new();
         let corrections = Corrections::new(&mapping.tables, &texts);
         for (position, (path, text)) in files.iter().enumerate() {
             let (_, given) = corrections.for_file(position, text.is_json());
@@ -75,7 +77,8 @@ fn draft_table(
     detector: &Detector<'_>,
     given: &TableMapping,
 ) -> (TableMapping, Option<TableLayout>) {
-    let (mut table, mut layout) = (given.clone(), detector.detect("").ok());
+    let mut table = given.clone();
+    let mut layout = detector.detect("").ok();
     if layout.is_some() {
         table.columns.clear();
     }

@@ -25,7 +25,8 @@ impl StringInterner {
         if let Some(&id) = self.ids.get(text) {
             return id;
         }
-        let (id, text) = (StringId(self.strings.len() as u32), Arc::from(text));
+        let id = StringId(self.strings.len() as u32);
+        let text = Arc::from(text);
         self.strings.push(Arc::clone(&text));
         self.ids.insert(text, id);
         id

@@ -139,8 +139,9 @@ impl CallLog {
         options: &ReadOptions,
         load: &dyn Fn(&Path) -> Result<Vec<LogText>, String>,
     ) -> Result<Self, CallLogError> {
-        let (mut log, mut hylafax_state, mut tables) =
-            (Self::new(), HylafaxState::default(), Vec::new());
+        let mut log = Self::new();
+        let mut hylafax_state = HylafaxState::default();
+        let mut tables = Vec::new();
         let mut seen = SeenRows { is_needed: paths.len() > 1, files: HashMap::new() };
         let mut mapping = options.edited_mapping();
         let has_columns =
@@ -152,8 +153,8 @@ impl CallLog {
             seen.is_needed |= has_sheets;
             // A log that was just rotated is empty.
             for mut text in texts.into_iter().filter(|text| text.lines().next().is_some()) {
-                let (index, mut name) =
-                    (log.files.len() as u32, path.to_string_lossy().into_owned());
+                let index = log.files.len() as u32;
+                let mut name = path.to_string_lossy().into_owned();
                 if has_sheets && let Some(sheet) = text.take_sheet_name() {
                     name = format!("{name}[{}]", input::words::shorten(&sheet));
                 }
@@ -241,7 +242,8 @@ impl CallLog {
         mut is_new: impl FnMut(&str) -> bool,
     ) -> Result<(), CallLogError> {
         let file = self.files.len() as u32 - 1;
-        let (rows, counted_before) = (text.lines().count() as u32, self.calls_and_skipped_rows());
+        let rows = text.lines().count() as u32;
+        let counted_before = self.calls_and_skipped_rows();
         let mut lines = text.lines().peekable();
         while let Some((line, content)) = lines.next() {
             let parsed = HylafaxRow::parse(content);
@@ -314,7 +316,8 @@ impl CallLog {
             let text = if values::is_unknown_party(field.text) { "" } else { field.text };
             CallParty { name: self.interner.intern(text), column: field.column as u32 }
         };
-        let (near, far) = (intern_party(row.near), intern_party(row.far));
+        let near = intern_party(row.near);
+        let far = intern_party(row.far);
         Call {
             // A placeholder for a missing date, which `fill_missing_dates` replaces.
             start: row.start.unwrap_or(Date::MONDAY),
@@ -390,8 +393,8 @@ impl CallLog {
         let calls = &mut self.calls;
         for year in [2001, 1970] {
             let year_start = |year| Date::from_ymd(year, 1, 1).expect("1 January is a valid date");
-            let (epoch_day, whole_year) =
-                (year_start(year)..year_start(year) + DAY, year_start(year)..year_start(year + 1));
+            let epoch_day = year_start(year)..year_start(year) + DAY;
+            let whole_year = year_start(year)..year_start(year + 1);
             let mut dated = calls.iter().zip(&has_date).filter(|(_, has_date)| **has_date);
             let has_other_years = dated.clone().any(|(it, _)| !whole_year.contains(&it.start));
             if has_other_years

@@ -139,7 +139,8 @@ impl CallLog {
         let skipped = |reasons: &[&str]| -> u32 {
             reasons.iter().filter_map(|reason| self.skipped_rows.get(reason)).sum()
         };
-        let (invalid, unclear) = (skipped(&[INVALID_ROWS]), skipped(&[UNCLEAR_CALLS]));
+        let invalid = skipped(&[INVALID_ROWS]);
+        let unclear = skipped(&[UNCLEAR_CALLS]);
         let rows = self.reading.rows - skipped(&[DUPLICATE_ROWS]);
         let bad_calls = self.bad_row_count() - invalid;
         if bad_calls == 0 {

@@ -279,8 +279,8 @@ fn columns_are_detected_by_name_in_any_order() {
     });
     // 3CX has separate columns for ring time and talk time.
     let three_cx = format_rows(|start, answer, end, [from, to], is_busy| {
-        let [ringing, talking] =
-            [answer.unwrap_or(end).since(start), end.since(answer.unwrap_or(end))];
+        let ringing = answer.unwrap_or(end).since(start);
+        let talking = end.since(answer.unwrap_or(end));
         let format_duration = |span: Span| format_date(Date::MONDAY + span, "%H:%M:%S");
         let (status, reason) =
             if is_busy { ("unanswered", "Busy") } else { ("answered", "Terminated") };
@@ -293,10 +293,8 @@ fn columns_are_detected_by_name_in_any_order() {
     });
     // RightFax has a `Sent/Received` column and calls the start time `Send Time`.
     let rightfax = format_rows(|start, _, end, [from, to], is_busy| {
-        let (direction, status) = (
-            if from == "5550100" { "Sent" } else { "Received" },
-            if is_busy { "Busy" } else { "OK" },
-        );
+        let direction = if from == "5550100" { "Sent" } else { "Received" };
+        let status = if is_busy { "Busy" } else { "OK" };
         format!(
             "F1\tANNA\t{to}\t{from}\t{direction}\t{status}\t{}\t{}\n",
             format_date(start, "%m/%d/%Y %I:%M:%S %p"),

@@ -47,7 +47,8 @@ impl Scenario {
     /// Returns the warnings about values of `variations` that are almost certainly mistakes, without
     /// their places in the file.
     pub(crate) fn input_warnings(variations: &[&Self]) -> Vec<String> {
-        let (mut warnings, located) = (Vec::new(), super::notes::warnings(variations));
+        let mut warnings = Vec::new();
+        let located = super::notes::warnings(variations);
         add_new(&mut warnings, located.iter().map(|warning| warning.message().to_owned()));
         add_new(&mut warnings, variations.iter().copied().filter_map(Self::availability_warning));
         add_new(&mut warnings, variations.iter().copied().filter_map(Self::heartbeat_warning));
@@ -142,7 +143,8 @@ impl Scenario {
         if late.is_empty() {
             return None;
         }
-        let (end, late) = (self.time_label(end), short_list(late));
+        let end = self.time_label(end);
+        let late = short_list(late);
         Some(format!("The run ends at {end}, before the start of {late}."))
     }
 
@@ -196,7 +198,8 @@ impl Scenario {
     /// Describes those of the ascending `starts` that are not before `end`.
     fn late_starts(&self, name: &str, starts: &[Time], end: Time) -> Option<String> {
         let in_time = starts.partition_point(|&start| start < end);
-        let (first, count) = (self.time_label(*starts.get(in_time)?), starts.len());
+        let first = self.time_label(*starts.get(in_time)?);
+        let count = starts.len();
         Some(if in_time == 0 {
             format!("{name} (at {first})")
         } else {

@@ -150,8 +150,8 @@ impl<'s> Usage<'s> {
 
     /// Adds `traffic` to the work of its clients. Returns whether it has incoming calls.
     fn add_traffic(&mut self, traffic: &Traffic) -> bool {
-        let (inbound, outbound) =
-            (Work::inbound(traffic.channels), Work::outbound(traffic.channels));
+        let inbound = Work::inbound(traffic.channels);
+        let outbound = Work::outbound(traffic.channels);
         let route = match &traffic.arrivals {
             Arrivals::At { mix, .. }
             | Arrivals::Poisson { mix, .. }
@@ -331,8 +331,8 @@ impl<'s> Usage<'s> {
 
     /// Returns `None` also if `server` is no standby.
     fn standby_problem(&self, server: ServerId) -> Option<String> {
-        let (switchover, length) =
-            (self.scenario.standby(server)?.switchover_time, self.scenario.length);
+        let switchover = self.scenario.standby(server)?.switchover_time;
+        let length = self.scenario.length;
         if switchover >= length {
             return Some(format!(
                 "its `switchover-time` ({switchover}) is not shorter than the run ({length}); \

@@ -144,7 +144,8 @@ impl FaxTable {
             if used_field_count > header.column_count
                 || header.required_indices.iter().any(|&column| column >= record.len())
             {
-                let (count, required) = (record.len(), REQUIRED_COLUMNS.join(","));
+                let count = record.len();
+                let required = REQUIRED_COLUMNS.join(",");
                 let expected = if header.column_count == 4 {
                     "the four fields"
                 } else {
@@ -410,11 +411,10 @@ impl Row {
         // call. Passing a call interval of zero length means that no stand-in is ever busy, so each
         // phone number keeps a single one.
         let empty_interval = (Date::MONDAY, Date::MONDAY);
-        let (resolve_client, resolve_facsimile) = (
-            |number| clients.resolve(number, empty_interval, None),
-            |number| facsimiles.resolve(number, empty_interval, None),
-        );
-        let (mut client_for, mut facsimile_for) = (resolve_client, resolve_facsimile);
+        let resolve_client = |number| clients.resolve(number, empty_interval, None);
+        let resolve_facsimile = |number| facsimiles.resolve(number, empty_interval, None);
+        let mut client_for = resolve_client;
+        let mut facsimile_for = resolve_facsimile;
         let (direction, client, facsimile) = match parties {
             (Some((EntityKind::Client, from)), Some((EntityKind::Facsimile, to))) => {
                 (Direction::Outgoing, from.into(), to.into())

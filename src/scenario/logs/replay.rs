@@ -47,7 +47,8 @@ pub(in crate::scenario) fn build_replay(
     let faxes = log.faxes();
     let mut rows: Vec<LogRow> = Vec::new();
     for fax in &faxes {
-        let (first_call, last_call) = (&log.calls[fax.first_call()], &log.calls[fax.last_call()]);
+        let first_call = &log.calls[fax.first_call()];
+        let last_call = &log.calls[fax.last_call()];
         // `near` is the party at the logging site, and `far` is the remote party.
         let Call { start: call_start, near, far, .. } = *first_call;
         let server =

@@ -58,7 +58,8 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
         reader: &'a ScenarioReader<'a>,
     ) -> Self {
         let primary_server_of = |name: &Name<I>| primary_server(&name.to_string(), reader);
-        let (busy_until, assigned) = (vec![None; stand_ins.len()], HashMap::new());
+        let busy_until = vec![None; stand_ins.len()];
+        let assigned = HashMap::new();
         Self {
             stand_ins,
             key,
@@ -87,7 +88,8 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
         }
         let count = self.stand_ins.len();
         if count == 0 {
-            let (noun, key) = (I::KIND.noun(), self.key);
+            let noun = I::KIND.noun();
+            let key = self.key;
             let endpoint = if endpoint.is_empty() {
                 "with an empty name".to_owned()
             } else {

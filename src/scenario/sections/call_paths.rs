@@ -219,7 +219,8 @@ impl Scenario {
 
     /// Returns the numbers that the active traffic dials.
     pub(crate) fn dialled_numbers(&self) -> CompactSet<FaxNumber> {
-        let (mut called, mut numbers) = (CompactSet::new(), CompactSet::new());
+        let mut called = CompactSet::new();
+        let mut numbers = CompactSet::new();
         for (source, traffic) in
             self.traffic.iter().enumerate().filter(|(_, traffic)| traffic.active)
         {

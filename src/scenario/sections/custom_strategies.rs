@@ -65,7 +65,8 @@ fn resolve_strategy(
 
 /// Formats a strategy as TOML lines for the header of an action log (a replayable list of steps).
 pub(in crate::scenario) fn to_toml_lines(strategy: CustomPolicy) -> Vec<String> {
-    let (name, ranking) = (strategy.name(), strategy.order());
+    let name = strategy.name();
+    let ranking = strategy.order();
     let key = if ranking.is_highest { "highest" } else { "lowest" };
     let expression = quote_string(&ranking.expression.to_string());
     let mut lines = vec![format!("policies.{name}.{key} = {expression}")];

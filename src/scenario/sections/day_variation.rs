@@ -76,7 +76,8 @@ impl Scenario {
 
     /// Returns the [`day_factor`] of all sources together, weighted by their faxes in `window`.
     fn volume_factor(&self, window: Window, rank: f64) -> f64 {
-        let (mut mean_volume, mut volume) = (0.0, 0.0);
+        let mut mean_volume = 0.0;
+        let mut volume = 0.0;
         for traffic in self.traffic.iter().filter(|traffic| traffic.active) {
             let faxes = traffic.expected_arrivals_until(self.load, window.until)
                 - traffic.expected_arrivals_until(self.load, window.from);

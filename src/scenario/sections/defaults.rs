@@ -50,8 +50,8 @@ pub(in crate::scenario) fn add_missing_entities(root: &mut Table) {
             root.tables(EntityKind::Traffic.key()).filter(|it| it.get("log").is_none());
         traffic.any(|it| it.get(key).is_none())
     };
-    let (lacks_endpoints, lacks_documents) =
-        (any_traffic_lacks("from") || any_traffic_lacks("to"), any_traffic_lacks("documents"));
+    let lacks_endpoints = any_traffic_lacks("from") || any_traffic_lacks("to");
+    let lacks_documents = any_traffic_lacks("documents");
     // A reference to a default entity by name also causes it to be added.
     let refers_to = |keys: &[&str], predicate: fn(&str) -> bool| {
         let traffic = root.tables(EntityKind::Traffic.key()).collect::<Vec<_>>();

@@ -71,7 +71,8 @@ pub(super) fn check_sizes(root: &Table, reader: &ScenarioReader) -> Result<(), S
         return Ok(());
     };
     for (path, entry) in flatten(table, "") {
-        let (paths, name) = (full_paths(root, &path), path.split('.').next().unwrap_or_default());
+        let paths = full_paths(root, &path);
+        let name = path.split('.').next().unwrap_or_default();
         // `plan --choose` may try a smaller group.
         if paths.iter().any(|full| has_size(full))
             || reader.names.group_of_absent_member(name).is_some()
@@ -100,7 +101,8 @@ impl LoadedScenario {
     pub(crate) fn listed_sizes(&self, name: &str) -> Option<&[u32]> {
         let [section, key] =
             SIZE_KEYS[usize::from(self.scenario.trunks.iter().any(|trunk| trunk.name == name))];
-        let (own, mut applicable) = ([section, name, key].map(str::to_owned), Vec::new());
+        let own = [section, name, key].map(str::to_owned);
+        let mut applicable = Vec::new();
         for SizeList { path, sizes } in self.scenario.design.sizes.iter().flatten() {
             let paths = full_paths(&self.root, path);
             if let Some(full) = paths.iter().find(|full| overlap(full, &own)) {

@@ -341,7 +341,8 @@ fn resolve_fault(
         let message = "`slows-to` applies only to an `.imaging` fault; remove it";
         return Err(reader.error_at_keys(table, &["slows-to"], message));
     }
-    let (lines, hangs) = (lines.unwrap_or(1), hangs == Some(true));
+    let lines = lines.unwrap_or(1);
+    let hangs = hangs == Some(true);
     Ok(Fault { name, part, active, when: schedule, lines, hangs, slows_to })
 }
 

@@ -131,7 +131,8 @@ impl PageSizeTables {
             };
             // A value with line breaks is already a size table.
             if !path.contains('\n') {
-                let (path, mut pages) = (source.resolve_path(path), Vec::new());
+                let path = source.resolve_path(path);
+                let mut pages = Vec::new();
                 let file_notes =
                     load_pages(&path, &mut |page| pages.push(MeasuredPage::new(&page)))
                         .map_err(|message| source.error_at(location, message))?;
@@ -152,7 +153,8 @@ impl PageSizeTables {
         source: &ScenarioSource,
         root: &Table,
     ) -> (String, Table) {
-        let (mut text, mut root) = (source.text.clone(), root.clone());
+        let mut text = source.text.clone();
+        let mut root = root.clone();
         let mut replacements = Vec::new();
         for (name, table) in self.0 {
             if let SourceLocation::File(range) = &table.location {

@@ -41,7 +41,8 @@ impl Section for Settings {
         // then pass it only the built-in ones.
         for entry in &table.entries {
             if !KEYS.contains(&entry.key) {
-                let (key, list) = (&entry.key, || format!("valid keys are {}", quoted_list(&KEYS)));
+                let key = &entry.key;
+                let list = || format!("valid keys are {}", quoted_list(&KEYS));
                 let mut message = format!("unknown key `{key}`; {}", hint(key, &KEYS, list));
                 if matches!(entry.node.value, Value::Table(_)) {
                     message = with_node_hint(message, key);

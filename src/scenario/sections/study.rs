@@ -143,8 +143,8 @@ impl Constraint {
                 format!("`{text}` in `{self}` is not a number; {}", hint(side, &paths, fallback))
             })
         };
-        let ((left, left_unit), (right, right_unit)) =
-            (evaluate_side(&self.left)?, evaluate_side(&self.right)?);
+        let (left, left_unit) = evaluate_side(&self.left)?;
+        let (right, right_unit) = evaluate_side(&self.right)?;
         if left_unit != right_unit {
             return Err(format!(
                 "the two sides of `{self}` have different units; use the same unit"
@@ -189,7 +189,8 @@ fn parse_values(text: &str) -> Result<Vec<String>, String> {
 
 /// Splits `text` at the commas that are outside brackets and quotes.
 fn split_top_level(text: &str) -> Vec<&str> {
-    let (mut depth, mut open_quote) = (0_i32, None);
+    let mut depth = 0_i32;
+    let mut open_quote = None;
     text.split(|c: char| {
         match (open_quote, c) {
             (Some(quote), c) if c == quote => open_quote = None,

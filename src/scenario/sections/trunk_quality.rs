@@ -83,7 +83,8 @@ section! {
 
 impl TrunkQuality {
     fn loss(&self) -> Option<PacketLoss> {
-        let (loss, burst) = (Some(self.packet_loss).filter(|&it| it > 0.0)?, self.loss_burst);
+        let loss = Some(self.packet_loss).filter(|&it| it > 0.0)?;
+        let burst = self.loss_burst;
         match self.transport {
             Transport::Circuit => None,
             Transport::T38 => Some(PacketLoss::t38(loss, burst, self.redundancy)),

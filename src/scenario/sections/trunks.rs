@@ -106,7 +106,8 @@ impl crate::scenario::Scenario {
         &self,
         failures: impl IntoIterator<Item = &'p [Part]>,
     ) -> Option<String> {
-        let (mut names, mut keys) = (CompactSet::new(), CompactSet::new());
+        let mut names = CompactSet::new();
+        let mut keys = CompactSet::new();
         for failed in failures {
             for server in (0..self.servers.len()).map(ServerId::from) {
                 let needed = [Part::Server(server), Part::Modem(server), Part::Disk(server)];

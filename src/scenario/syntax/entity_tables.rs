@@ -135,7 +135,8 @@ impl LoadedScenario {
                 EntityKind::ALL.into_iter().flat_map(|kind| declared_names(self.root(), kind));
             declared.any(|(declared, _)| declared == name)
         };
-        let (mut unused, mut number) = (name.to_owned(), 1);
+        let mut unused = name.to_owned();
+        let mut number = 1;
         while is_taken(&unused) {
             number += 1;
             unused = format!("{name}-{number}");

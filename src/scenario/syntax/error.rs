@@ -78,8 +78,8 @@ impl ScenarioError {
     /// Creates an error without a source excerpt. `location` names a file, a row of a file, or an
     /// option.
     pub(crate) fn new(location: impl Into<String>, message: impl Into<String>) -> Self {
-        let (location, message) =
-            (shorten_message(location.into()), shorten_message(message.into()));
+        let location = shorten_message(location.into());
+        let message = shorten_message(message.into());
         Self { location, line: None, message, excerpt: None, context: None }
     }
 

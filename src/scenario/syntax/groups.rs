@@ -118,7 +118,8 @@ pub(in crate::scenario) fn inherit_group_keys(
                 continue;
             };
             let Value::Table(group_keys) = &group.node.value else { continue };
-            let (group, group_keys) = (group.key.clone(), group_keys.entries.clone());
+            let group = group.key.clone();
+            let group_keys = group_keys.entries.clone();
             let Entry { key, node, .. } = &mut entities.entries[index];
             let Value::Table(member_table) = &mut node.value else { continue };
             if let Some(count) = member_table.get(COUNT_KEY) {
@@ -344,7 +345,8 @@ pub(in crate::scenario) fn expanded_sizes(root: &Table) -> Vec<ExpandedSize<'_>>
             _ => 1,
         }
     }
-    let (groups, no_groups) = (collect_groups(root), Groups::new());
+    let groups = collect_groups(root);
+    let no_groups = Groups::new();
     let mut sizes = Vec::new();
     for Entry { key: section, node, .. } in &root.entries {
         let nodes: Vec<_> = match &node.value {

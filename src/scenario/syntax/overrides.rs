@@ -54,7 +54,8 @@ impl crate::scenario::LoadedScenario {
     /// Returns the paths from the root of the values that come from any of these `options`. The key of a group
     /// is listed for each member.
     pub(crate) fn paths_set_by(&self, options: &[String]) -> Vec<String> {
-        let (mut paths, mut tables) = (Vec::new(), vec![(String::new(), self.root())]);
+        let mut paths = Vec::new();
+        let mut tables = vec![(String::new(), self.root())];
         while let Some((prefix, table)) = tables.pop() {
             for entry in &table.entries {
                 let path = format!("{prefix}{}", entry.key);
@@ -94,7 +95,8 @@ fn apply_set_option(
     };
     let path: Vec<_> = path.trim().split('.').collect();
     let value = parse_value(text.trim(), location)?;
-    let (first, rest) = (path[0], &path[1..]);
+    let first = path[0];
+    let rest = &path[1..];
     let may_name_part = UNRESERVED_KEYS.contains(&first)
         && (!rest.is_empty() || matches!(value.value, Value::Table(_)));
     if description.key(first).is_some() && !may_name_part {

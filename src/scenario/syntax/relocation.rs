@@ -118,8 +118,8 @@ impl PathEditor<'_> {
     }
 
     fn moved_axis(&self, axis: &dyn TableLike) -> Option<Value> {
-        let (path, mut values) =
-            (axis.get("path")?.as_str()?, axis.get("values")?.as_value()?.clone());
+        let path = axis.get("path")?.as_str()?;
+        let mut values = axis.get("values")?.as_value()?.clone();
         if let Some(text) = values.as_str() {
             values = Axis::parse(&format!("{path}={text}"))
                 .ok()?

@@ -197,7 +197,8 @@ impl KeyDescription {
         _: PhantomData<S::Output>,
         new_parser: fn() -> S,
     ) -> Self {
-        let (parser, schema) = (new_parser(), Box::new(move || new_parser().schema()));
+        let parser = new_parser();
+        let schema = Box::new(move || new_parser().schema());
         Self::from_parts(
             presence,
             field,

@@ -75,7 +75,8 @@ fn merge(
     let (KeyContent::NamedTables(_), Value::Table(parts), Value::Table(more)) =
         (content, &mut earlier.node.value, later.node.value)
     else {
-        let (word, older) = (&later.key, words::KEYS.older(&later.key));
+        let word = &later.key;
+        let older = words::KEYS.older(&later.key);
         let message = format!("`{word}` and `{older}` are the same key; keep only `{word}`");
         return Err(source.error_at(&later.location, message));
     };

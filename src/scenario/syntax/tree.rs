@@ -141,7 +141,8 @@ impl Table {
     /// Formats the table as the text of a TOML file. Top-level tables, their direct subtables and
     /// the elements of top-level arrays of tables get headers; deeper ones are inline.
     pub(in crate::scenario) fn to_toml_file(&self) -> String {
-        let (mut top_level, mut sections) = (String::new(), String::new());
+        let mut top_level = String::new();
+        let mut sections = String::new();
         for Entry { key, node, .. } in &self.entries {
             let array_tables: Vec<_> = self.tables(key).collect();
             match &node.value {
@@ -309,7 +310,8 @@ fn convert_table(
     locate: Locate,
 ) -> Table {
     let entries = parsed.into_iter().map(|(key, value)| {
-        let (location, span) = (locate(key.span()), value.span());
+        let location = locate(key.span());
+        let span = value.span();
         let mut node = convert_value(value, text, locate);
         // An inline table is located at its braces; a table with a header, at its name.
         if let Value::Table(table) = &mut node.value

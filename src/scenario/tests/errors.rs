@@ -354,7 +354,8 @@ fn common_encodings_and_line_endings_are_accepted() {
     let text = FULL_SCENARIO.replace("Everything at once", "Büro 🖷");
     let utf16 =
         |to_bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(to_bytes).collect::<Vec<_>>();
-    let [little_endian, big_endian] = [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)];
+    let little_endian = utf16(u16::to_le_bytes);
+    let big_endian = utf16(u16::to_be_bytes);
     let file_contents = [
         // UTF-16 and UTF-8 with a byte order mark, then CR and CRLF.
         [b"\xff\xfe", &little_endian[..]].concat(),

@@ -320,7 +320,8 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
         (delay.effect, delay.messages, delay.by),
         (MessageFault::Late, Some(3), Span::from_secs(20))
     );
-    let (from, to) = (queue_node, Node::Client(ClientId(0)));
+    let from = queue_node;
+    let to = Node::Client(ClientId(0));
     // The delay applies for ten minutes, from one hour after the start.
     assert!(
         delay.applies_to(hours_after_start(1), from, to)

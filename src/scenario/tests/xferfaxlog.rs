@@ -103,8 +103,10 @@ fn real_log_is_replayed() {
             (row.at.as_secs_f64() / 60.0, row.direction, row.client, row.facsimile, row.pages)
         })
         .collect();
-    let (pc52, pc53) = (ClientId(0), ClientId(1));
-    let (fax57, fax58) = (FacsimileId(0), FacsimileId(1));
+    let pc52 = ClientId(0);
+    let pc53 = ClientId(1);
+    let fax57 = FacsimileId(0);
+    let fax58 = FacsimileId(1);
     let outgoing = Direction::Outgoing;
     // Minutes since the start, direction, client, facsimile and page count (`None` if no page was
     // logged). The log's first two rows are attempts to send the same fax.

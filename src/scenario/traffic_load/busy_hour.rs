@@ -20,7 +20,8 @@ const TIE_TOLERANCE: f64 = 1.0 + 1e-9;
 
 /// Returns the times, one [`STEP`] apart, from the end of the warm-up to the end of the run.
 pub(crate) fn step_times(scenario: &Scenario) -> Vec<Time> {
-    let (begin, end) = (Time::ZERO + scenario.warm_up, Time::ZERO + scenario.length);
+    let begin = Time::ZERO + scenario.warm_up;
+    let end = Time::ZERO + scenario.length;
     let step_count = end.since(begin).as_nanos().div_ceil(STEP.as_nanos());
     (0..=step_count).map(|step| end.min(begin + STEP * step)).collect()
 }

@@ -86,7 +86,8 @@ impl<'s> CallSource<'s> {
             }
             Route::BetweenClients(..) => return None,
         };
-        let (mut seconds, mut total_weight) = (0.0, 0.0);
+        let mut seconds = 0.0;
+        let mut total_weight = 0.0;
         for client in spread(clients) {
             for remote in spread(&remotes) {
                 for &(document, weight) in &mix.documents {
@@ -137,7 +138,8 @@ fn call_secs(
         return holding_time.mean();
     }
     let server = scenario.clients[client.index()].servers[0];
-    let (near, far) = (&scenario.servers[server.index()], &scenario.facsimiles[remote.index()]);
+    let near = &scenario.servers[server.index()];
+    let far = &scenario.facsimiles[remote.index()];
     let times = CallTimes::new(negotiate(
         Capabilities { modem: near.modem, ecm: near.ecm, coding: Coding::Mmr },
         Capabilities { modem: far.modem, ecm: far.ecm, coding: far.coding },

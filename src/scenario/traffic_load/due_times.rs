@@ -143,9 +143,11 @@ impl Traffic {
         let volume = |from: Time, length: Span| {
             self.due_in(scenario, Window { from, until: from + length }, None)
         };
-        let (times, mut bursts) = (self.fixed_due_times(scenario, period), Vec::<Burst>::new());
+        let times = self.fixed_due_times(scenario, period);
+        let mut bursts = Vec::<Burst>::new();
         for &from in &times {
-            let (faxes, at_once) = (volume(from, BURST_LENGTH), volume(from, INSTANT));
+            let faxes = volume(from, BURST_LENGTH);
+            let at_once = volume(from, INSTANT);
             if faxes < least
                 || at_once < 0.5
                 || bursts.last().is_some_and(|burst| burst.window.contains(from))

@@ -165,8 +165,10 @@ impl<'s> Peaks<'s> {
 
     /// Returns each source that makes calls, with their mean seconds for each of its faxes.
     pub(crate) fn call_times(&self) -> Vec<(usize, f64)> {
-        let (scenario, run) = (self.scenario, self.scenario.measured_window());
-        let (calls, mut times) = (CallSource::all(scenario), Vec::new());
+        let scenario = self.scenario;
+        let run = self.scenario.measured_window();
+        let calls = CallSource::all(scenario);
+        let mut times = Vec::new();
         for (source, traffic) in scenario.traffic.iter().enumerate() {
             let own = calls.iter().filter(|calls| calls.traffic.name == traffic.name);
             let seconds: f64 = own.map(|calls| calls.load_in(scenario, run).seconds).sum();

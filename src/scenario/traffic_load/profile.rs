@@ -30,7 +30,8 @@ pub(crate) struct LoadProfile {
 impl LoadProfile {
     /// Adds up the load between `steps`, which are a scenario's [`step_times`].
     pub(crate) fn new(steps: Vec<Time>, load_in: &dyn Fn(Window) -> Load) -> Self {
-        let (mut faxes, mut seconds) = (vec![0.0], vec![0.0]);
+        let mut faxes = vec![0.0];
+        let mut seconds = vec![0.0];
         for (index, step) in steps.windows(2).enumerate() {
             let load = load_in(Window { from: step[0], until: step[1] });
             faxes.push(faxes[index] + load.faxes);

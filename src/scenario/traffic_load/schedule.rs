@@ -34,7 +34,8 @@ const fn due((_, burst): Entry) -> Time {
 impl Schedule {
     /// `bursts` are those of each source.
     pub(super) fn new(scenario: &Scenario, bursts: &[Vec<Burst>]) -> Self {
-        let (mut entries, mut lifetimes) = (Vec::new(), Vec::new());
+        let mut entries = Vec::new();
+        let mut lifetimes = Vec::new();
         for (source, (traffic, bursts)) in scenario.traffic.iter().zip(bursts).enumerate() {
             let others = traffic.scheduled_between(scenario, bursts);
             entries.extend(bursts.iter().copied().chain(others).map(|burst| (source, burst)));
@@ -60,7 +61,8 @@ impl Schedule {
                 && self.has_neighbours_of(due(own), due(other), length)
                 && timeline.has_background_of(outage_at(own), outage_at(other))
         };
-        let (mut entries, mut distinct) = (self.within(period).to_vec(), Vec::new());
+        let mut entries = self.within(period).to_vec();
+        let mut distinct = Vec::new();
         entries.stable_sort_by(|a, b| b.1.faxes.round().total_cmp(&a.1.faxes.round()));
         for entry in entries {
             if distinct.len() < MAX_SITUATIONS

@@ -56,7 +56,8 @@ impl<'s> FaxScope<'s> {
 
     /// Returns the start of the last burst in `period`.
     pub(crate) fn last_burst(self, period: Window) -> Option<Time> {
-        let (period, mut last) = (period.intersection(self.scenario.measured_window())?, None);
+        let period = period.intersection(self.scenario.measured_window())?;
+        let mut last = None;
         for traffic in self.sources() {
             for burst in traffic.bursts(self.scenario, period) {
                 if traffic.due_in(self.scenario, burst.window, self.direction) > 0.0 {

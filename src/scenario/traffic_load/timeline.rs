@@ -117,10 +117,9 @@ impl Timeline {
     }
 
     fn add_burst(&mut self, source: usize, burst: &Burst, lifetime: Span) {
-        let (Slot { first, end }, mut left) = (
-            self.slot(Window { until: burst.window.from + lifetime, ..burst.window }),
-            burst.faxes,
-        );
+        let Slot { first, end } =
+            self.slot(Window { until: burst.window.from + lifetime, ..burst.window });
+        let mut left = burst.faxes;
         self.quarters[first].has_burst = true;
         for quarter in self.quarters.iter_mut().take(end).skip(first) {
             quarter.backlogs[source] += left.max(0.0);
@@ -176,7 +175,8 @@ impl Timeline {
     ) -> Vec<Time> {
         let known: Vec<_> = known.iter().map(|&window| self.slot(window)).collect();
         let start_of = |first: usize| self.start + QUARTER_HOUR * first as u64;
-        let (mut slots, mut added) = (Vec::new(), Vec::<Slot>::new());
+        let mut slots = Vec::new();
+        let mut added = Vec::<Slot>::new();
         for from in (0..self.quarters.len()).map(start_of) {
             let slot = self.slot(Window { from, until: from + length });
             let hour = self.first_hour(slot);
@@ -202,7 +202,8 @@ impl Timeline {
     /// Returns whether `known` has the rates of `other` in each quarter before, during and after it, and is
     /// as near to each closing time.
     pub(super) fn has_background_of(&self, known: Window, other: Window) -> bool {
-        let (known, other) = (self.slot(known), self.slot(other));
+        let known = self.slot(known);
+        let other = self.slot(other);
         let end = self.quarters.len().min(other.end + QUARTERS_AFTER);
         for index in other.first.saturating_sub(QUARTERS_BEFORE)..end {
             let rates = &self.quarters[index].rates;
@@ -220,7 +221,8 @@ impl Timeline {
 
     /// Returns whether `known` has each load of the first hour of `other`, for nearly as long.
     fn has_loads_of(&self, known: Slot, other: Slot) -> bool {
-        let (own, hour) = (self.between(known.first, known.end), self.first_hour(other));
+        let own = self.between(known.first, known.end);
+        let hour = self.first_hour(other);
         hour.iter()
             .all(|quarter| count_covering(own, quarter) >= count_covering(hour, quarter).max(2) - 1)
     }

@@ -257,7 +257,9 @@ impl Blame<'_, '_> {
         if local_failure.is_some() || self.outages.any_down_since(Time::ZERO).is_none() {
             return local_failure;
         }
-        let (mut call_count, mut displaced_count, mut first_cause) = (0, 0, None);
+        let mut call_count = 0;
+        let mut displaced_count = 0;
+        let mut first_cause = None;
         for job in self.telephony.jobs_on_lines(server).map(|id| self.faxes.get(id)) {
             let (spent, outage) = job.time_account.totals_at(self.context.now);
             let is_delayed_by_outage =

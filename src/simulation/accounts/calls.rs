@@ -19,7 +19,8 @@ impl Accounts<'_, '_> {
     #[inline(always)]
     pub(crate) fn record_dial_obstacle(&mut self, call_id: u32) -> Option<Part> {
         let call = &self.telephony[call_id];
-        let (server, job) = (call.server, self.faxes.get(call.job()));
+        let server = call.server;
+        let job = self.faxes.get(call.job());
         let trunks = self.telephony.trunks();
         let (failed, saturated_trunk) = match (call.stage, call.remote) {
             (CallStage::Rejected(_), _) => {
@@ -144,7 +145,8 @@ impl Blame<'_, '_> {
     /// Returns why the server could not store the fax of an incoming `call` that is being dropped, and the
     /// failed part behind that, if any.
     pub(crate) fn obstacle_to_store(&self, call: &Call) -> (Obstacle, Option<Part>) {
-        let (server, job) = (call.server, self.faxes.get(call.job()));
+        let server = call.server;
+        let job = self.faxes.get(call.job());
         // A server may store the fax on a peer as well (a mirror) before it confirms the last page.
         let is_copying_to_peer =
             job.handovers().iter().any(|it| it.header().purpose == HandoverPurpose::Mirror);
@@ -209,7 +211,8 @@ impl Blame<'_, '_> {
         if let Some(part) = route.lost_at {
             return (Obstacle::Outage(part), Some(part));
         }
-        let (load_balancer, access) = (route.last_resorts(), self.detection.access());
+        let load_balancer = route.last_resorts();
+        let access = self.detection.access();
         let failed = load_balancer.iter().find_map(|&server| self.failure_to_answer(server, route));
         // A member that is out of rotation leaves its calls to the others, even after its repair.
         let failed = failed.or_else(|| {

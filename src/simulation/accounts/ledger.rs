@@ -287,7 +287,8 @@ impl Accounts<'_, '_> {
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
         self.recorder.emit_for_job(self.faxes.get(id), &TraceEvent::Duplicated(id));
         let job = self.faxes.get(id);
-        let (direction, failed_part) = (job.direction, self.outages.suspected_part(job));
+        let direction = job.direction;
+        let failed_part = self.outages.suspected_part(job);
         if job.counted && !is_result_only {
             self.outage_book.record_duplicate(self.context.now, job, failed_part);
         }

@@ -50,7 +50,8 @@ impl<'s> Access<'s> {
 
     /// Returns a LAN or bridge whose failure cuts `server` off from the `place` of a trunk or load balancer.
     pub(crate) fn failed_hop(&self, server: ServerId, place: &[LanId]) -> Option<Part> {
-        let (paths, mut first) = (self.paths.as_ref()?, None);
+        let paths = self.paths.as_ref()?;
+        let mut first = None;
         let from = self.scenario.servers[server.index()].lan.id();
         for &to in place {
             let hop = paths.parts_between(from, to)?.find(|hop| self.down.contains(hop))?;

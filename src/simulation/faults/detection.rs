@@ -139,7 +139,8 @@ impl<'s> Detection<'s> {
 
     /// Returns the state after `failures` of an intact site, each a part and the time since it failed.
     pub(crate) fn after(&self, failures: &[(Part, Span)], hung: &[Part]) -> Self {
-        let (mut state, end) = (self.clone(), Time::ZERO + SETTLED_AGE);
+        let mut state = self.clone();
+        let end = Time::ZERO + SETTLED_AGE;
         let onsets = failures
             .iter()
             .map(|&(part, age)| (part, Time::ZERO + SETTLED_AGE.saturating_sub(age)));
@@ -248,7 +249,8 @@ impl<'s> Detection<'s> {
     }
 
     fn find_unusable(&self, down: &[Part], failed_hops: &[Part]) -> Vec<(LanId, ServerId)> {
-        let (scenario, paths) = (self.scenario, self.paths_avoiding(&self.avoided()));
+        let scenario = self.scenario;
+        let paths = self.paths_avoiding(&self.avoided());
         let mut lans: Vec<_> = scenario.clients.iter().map(|client| client.lan.id()).collect();
         lans.sort_unstable();
         lans.dedup();
@@ -269,7 +271,8 @@ impl<'s> Detection<'s> {
     }
 
     fn find_cut_off_lans(&self, failed_hops: &[Part]) -> Vec<(ServerId, LanId)> {
-        let (scenario, mut pairs) = (self.scenario, Vec::new());
+        let scenario = self.scenario;
+        let mut pairs = Vec::new();
         if failed_hops.is_empty() || !scenario.has_standby() {
             return pairs;
         }

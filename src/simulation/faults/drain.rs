@@ -32,7 +32,8 @@ impl Core<'_, '_> {
     /// Carries out `stage` of the scenario's drain number `index`.
     pub(crate) fn on_drain_stage(&mut self, index: u32, stage: DrainStage) {
         let drain = &self.context.scenario.drains[index as usize];
-        let (server, ends_at) = (drain.server.id(), drain.at + drain.r#for);
+        let server = drain.server.id();
+        let ends_at = drain.at + drain.r#for;
         let part = Part::Server(server);
         // A cluster with a shared spool stops the service, and starts it on the other machine.
         let moves_service = self.context.scenario.shares_spool(server);

@@ -59,7 +59,8 @@ impl Reactions {
                 .filter(|(part, _)| role.vital_parts(server).any(|own| own == *part));
             vital.map(|&(_, age)| age).max()
         };
-        let (mut reactions, mut covered) = (Self::new(Vec::new(), detection), Vec::new());
+        let mut reactions = Self::new(Vec::new(), detection);
+        let mut covered = Vec::new();
         let servers = if scenario.has_standby() { 0..scenario.servers.len() } else { 0..0 };
         for server in servers.map(ServerId::from) {
             let Some(role) = scenario.standby(server) else { continue };
@@ -121,7 +122,8 @@ pub(crate) struct ReactionReplay<'s> {
 
 impl<'s> ReactionReplay<'s> {
     pub(crate) fn new(model: &ServiceModel<'s>) -> Self {
-        let (scenario, detection) = (model.scenario, model.detection.clone());
+        let scenario = model.scenario;
+        let detection = model.detection.clone();
         let balancers = scenario.load_balancers();
         let checks = balancers.map(|(_, it)| vec![HealthCheck::PASSING; it.servers.len()]);
         Self { scenario, detection, roles: Roles::new(scenario), checks: checks.collect() }

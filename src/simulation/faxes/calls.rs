@@ -18,8 +18,10 @@ impl Faxes {
     /// server and a facsimile.
     #[inline]
     pub(crate) fn fax_departure(&self, call: &Call) -> Departure {
-        let (job, server) = (call.job(), Node::Server(call.server));
-        let (client, facsimile) = (self.get(job).client, self.get(job).facsimile);
+        let job = call.job();
+        let server = Node::Server(call.server);
+        let client = self.get(job).client;
+        let facsimile = self.get(job).facsimile;
         let header = Header::of_client(client);
         let (from, to, message) = if call.kind == CallKind::Incoming {
             let request = Request::Keep(client);
@@ -86,7 +88,8 @@ impl Faxes {
             return Some(drop.duration);
         }
         let job = self.get(id);
-        let (total, page_count) = (job.call_time, u64::from(job.page_count()));
+        let total = job.call_time;
+        let page_count = u64::from(job.page_count());
         let total = if let Some(total) = total {
             total
         } else {
@@ -160,7 +163,9 @@ impl Faxes {
         outcome: DialOutcome,
     ) -> DialAttempt {
         let job = self.get(id);
-        let (direction, flow, client) = (job.direction, job.flow, job.client);
+        let direction = job.direction;
+        let flow = job.flow;
+        let client = job.client;
         DialAttempt { job: id, direction, flow, client, number: job.dials, server, finds: outcome }
     }
 

@@ -123,7 +123,8 @@ pub(crate) fn resume(run: &mut Core<'_, '_>) {
         }
     }
     for id in scheduled {
-        let (context, fax) = (&run.context, run.faxes.get_mut(id));
+        let context = &run.context;
+        let fax = run.faxes.get_mut(id);
         (fax.due, fax.expires) =
             due_and_expiry(context.scenario, fax.flow, fax.direction, fax.due.max(context.now));
         (fax.is_withheld, fax.arrived, fax.counted) =

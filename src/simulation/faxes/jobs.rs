@@ -674,7 +674,8 @@ mod tests {
     const SERVER_B: ServerId = ServerId(1);
 
     fn add_job(jobs: &mut JobTable) -> JobId {
-        let (client, facsimile) = (ClientId(0), FacsimileId(0));
+        let client = ClientId(0);
+        let facsimile = FacsimileId(0);
         jobs.add(&NewJob {
             flow: 0,
             direction: Direction::Outgoing,

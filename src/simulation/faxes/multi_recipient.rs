@@ -77,14 +77,16 @@ impl Core<'_, '_> {
             std::mem::replace(&mut self.faxes.get_mut(id).circulation, Circulation::Inactive);
         let Circulation::Forward { next, originator } = circulation else { return };
         if was_delivered && holder != originator && !super::client_outages::is_down(self, holder) {
-            let (from, to) = (Node::Client(holder), Node::Client(originator));
+            let from = Node::Client(holder);
+            let to = Node::Client(originator);
             self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(Message::Read(id)));
         }
         let Some(next) = next else { return };
         let job = self.faxes.get(next);
         let (due, expires) =
             due_and_expiry(self.context.scenario, job.flow, job.direction, self.context.now);
-        let (now, counted) = (self.context.now, self.context.measures_arrivals());
+        let now = self.context.now;
+        let counted = self.context.measures_arrivals();
         let job = self.faxes.get_mut(next);
         job.sender = holder;
         (job.arrived, job.counted, job.due) = (now, counted, due);

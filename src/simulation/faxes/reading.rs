@@ -50,7 +50,8 @@ impl Core<'_, '_> {
         }
         let current_server = ServerChoice::of(self, client).reading_server();
         let answering_servers = &self.context.scenario.clients[client.index()].number.servers;
-        let (from, message) = (Node::Client(client), Message::Search(client));
+        let from = Node::Client(client);
+        let message = Message::Search(client);
         let others = answering_servers.iter().copied().filter(|&server| server != current_server);
         // A standby keeps the faxes that it received in its primary's place.
         let standbys =
@@ -114,7 +115,8 @@ impl Core<'_, '_> {
     /// Sends a client's request for the image (message **f**) and schedules a retry.
     pub(crate) fn request_image(&mut self, id: JobId) {
         let job = self.faxes.get(id);
-        let (client, server) = (job.client, retrieval_server(self, id));
+        let client = job.client;
+        let server = retrieval_server(self, id);
         if !matches!(job.read_state, ReadState::Requesting { .. })
             || client_outages::holds_read(self, id)
         {
@@ -131,7 +133,8 @@ impl Core<'_, '_> {
         }
         self.accounts().set_time_cause_at(server, id, Cause::Transfer);
         let message = Message::ImageRequest(id);
-        let (from, to) = (Node::Client(client), Node::Server(server));
+        let from = Node::Client(client);
+        let to = Node::Server(server);
         self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
     }
 

@@ -67,7 +67,8 @@ impl JobRefCounts {
     #[inline]
     pub(crate) fn assign(&mut self, slot: usize, job: JobId) {
         while self.slots.len() <= slot {
-            let (job, unreferenced) = (AtomicU32::new(0), Arc::clone(&self.unreferenced));
+            let job = AtomicU32::new(0);
+            let unreferenced = Arc::clone(&self.unreferenced);
             self.slots.push(Arc::new(JobSlot { job, unreferenced }));
         }
         self.slots[slot].job.store(job.0, Relaxed);

@@ -54,7 +54,8 @@ impl Core<'_, '_> {
         let preceding = preceding.map(|job| self.faxes.get(job));
         let (client, facsimile) =
             preceding.map_or((row.client, row.facsimile), |job| (job.client, job.facsimile));
-        let (has_calls, is_first) = (calls.is_some(), preceding.is_none());
+        let has_calls = calls.is_some();
+        let is_first = preceding.is_none();
         let (job, setup_time) = match row.direction {
             scenario::Direction::Outgoing => (
                 self.faxes.new_outgoing_job(
@@ -83,7 +84,8 @@ impl Core<'_, '_> {
 
     /// Offers the fax that arrives with `job`, if there is one that has not been offered yet.
     pub(crate) fn offer_following_fax(&mut self, job: JobId) -> Option<JobId> {
-        let (flow, row) = (self.faxes.get(job).flow, self.faxes.logged_calls(job)?.following?);
+        let flow = self.faxes.get(job).flow;
+        let row = self.faxes.logged_calls(job)?.following?;
         let ReplayState { calls, jobs } = &self.faxes.flows[flow as usize].replay;
         let is_due = calls[&row].arrives_with_preceding && !jobs.contains_key(&row);
         if is_due { self.offer_row(flow, row) } else { None }
@@ -101,7 +103,8 @@ impl Core<'_, '_> {
     /// Refuses the other faxes in the call of `job`, whose caller has given up.
     pub(super) fn refuse_following_faxes(&mut self, job: JobId) {
         let rejected = self.faxes.get(job);
-        let (attribution, reason) = (rejected.attribution, rejected.failure_reason);
+        let attribution = rejected.attribution;
+        let reason = rejected.failure_reason;
         let mut last = job;
         while let Some(next) = self.offer_following_fax(last) {
             let fax = self.faxes.get_mut(next);

@@ -232,7 +232,8 @@ impl Core<'_, '_> {
         }
         if job.redials_left > 0 {
             job.redials_left -= 1;
-            let (flow, dial_count) = (job.flow as usize, job.dials);
+            let flow = job.flow as usize;
+            let dial_count = job.dials;
             let spec = &self.context.scenario.traffic[flow];
             let mut stream = self.faxes.job_streams.redial.at(u64::from(id.0), dial_count);
             if spec.redial_chance < 1.0 && stream.unit_open() >= spec.redial_chance {
@@ -271,7 +272,8 @@ impl Faxes {
             Arrivals::At { instants, .. } => instants.get(flow.arrival_count).copied(),
             Arrivals::Log(replay) => replay.rows.get(flow.arrival_count).map(|row| row.at),
             Arrivals::Poisson { stages, period, .. } => {
-                let (scenario, stream) = (context.scenario, &mut flow.stream);
+                let scenario = context.scenario;
+                let stream = &mut flow.stream;
                 match &mut flow.day_volumes {
                     Some(days) => {
                         days.next_arrival(scenario, context.now, (stages, *period), stream)

@@ -136,7 +136,8 @@ mod tests {
     /// Scans the session heads in rank order, and removes those whose token satisfies `fits`.
     /// Returns the tokens visited.
     fn scan_heads(queue: &mut AdmissionQueue, fits: impl Fn(u32) -> bool) -> Vec<u32> {
-        let (mut visited, mut last) = (Vec::new(), None);
+        let mut visited = Vec::new();
+        let mut last = None;
         while let Some((rank, token)) = queue.next_head(last) {
             last = Some(rank);
             visited.push(token);

@@ -55,7 +55,9 @@ impl Core<'_, '_> {
         to: ServerId,
         message: Message,
     ) -> bool {
-        let (now, sender, receiver) = (self.context.now, Node::Server(from), Node::Server(to));
+        let now = self.context.now;
+        let sender = Node::Server(from);
+        let receiver = Node::Server(to);
         let previous_batch = self.lans.announcements.latest_batch.take();
         let is_same_announcement =
             |it: &AnnouncementBatch| (it.from, it.at, it.message) == (from, now, message);

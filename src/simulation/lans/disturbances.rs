@@ -26,7 +26,9 @@ impl Core<'_, '_> {
         let Some((effect, delay)) = self.lans.match_disturbance(&self.context, transfer) else {
             return true;
         };
-        let (from, to, message) = (transfer.from, transfer.to, transfer.message());
+        let from = transfer.from;
+        let to = transfer.to;
+        let message = transfer.message();
         self.emit(&TraceEvent::Disturbed { from, to, message, effect });
         match effect {
             MessageFault::Lost => self.on_transfer_lost(transfer),

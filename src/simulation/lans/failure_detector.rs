@@ -158,7 +158,8 @@ impl HeartbeatScheduler {
             return Self::default();
         }
         let group_key = |peer: &ServerId| heartbeat_group_key(servers, *peer);
-        let (mut groups, mut group_offsets) = (Vec::<HeartbeatGroup>::new(), vec![0]);
+        let mut groups = Vec::<HeartbeatGroup>::new();
+        let mut group_offsets = vec![0];
         for (from, peers) in peers.enumerate() {
             let mut peers = peers.to_vec();
             peers.stable_sort_by_key(group_key);
@@ -437,7 +438,8 @@ impl Core<'_, '_> {
             self.lans.heartbeats.timeouts.remove(&timeout_entry);
         }
         group.last_received = (self.context.now, sequence);
-        let (from, peers) = (group.from, &group.peers);
+        let from = group.from;
+        let peers = &group.peers;
         let subscribers = std::mem::take(&mut group.subscribers);
         let mut subscribers: Vec<_> = subscribers.into_iter().collect();
         if subscribers.len() > 1 && !peers.is_sorted() {

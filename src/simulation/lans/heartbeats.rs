@@ -24,7 +24,8 @@ impl Core<'_, '_> {
             Medium::Lan => {
                 // Skip this heartbeat if the previous one is still in transit, so that they do not
                 // pile up on a blocked link.
-                let (from, to) = (Node::Server(from), Node::Server(to));
+                let from = Node::Server(from);
+                let to = Node::Server(to);
                 if !self.lans.sessions.is_in_use(from, to, &message) {
                     self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
                 }
@@ -41,7 +42,8 @@ impl Core<'_, '_> {
 
     /// Calls a peer to check whether it is up.
     fn start_heartbeat_call(&mut self, from: ServerId, to: ServerId) {
-        let (call_id, now) = (self.telephony.next_call_id(), self.context.now);
+        let call_id = self.telephony.next_call_id();
+        let now = self.context.now;
         let has_spare_line = self.spare_lines(from) > 0;
         let has_both_channels =
             self.telephony.trunks().has_channels_between(self.detection.access(), from, to);

@@ -65,7 +65,8 @@ impl Core<'_, '_> {
     /// Resends a document in full. Called when only its header was sent, but the receiver no longer
     /// has the image. Aborts the handover if the sending server no longer has the document either.
     fn resend_with_image(&mut self, from: Node, server: ServerId, payload: Payload) {
-        let (id, to) = (payload.job(), Node::Server(server));
+        let id = payload.job();
+        let to = Node::Server(server);
         self.discard_partial_document(server, id, server_id(from));
         match from {
             Node::Server(peer) if !self.faxes.get(id).holders.contains(&peer) => {
@@ -148,7 +149,8 @@ impl Core<'_, '_> {
     /// Puts a document into the admission queue of `server`.
     fn queue_for_admission(&mut self, token: u32, server: ServerId) {
         let transfer = self.lans.sessions.get(token);
-        let (is_submission, session_id) = (transfer.is_submission(), transfer.session_id);
+        let is_submission = transfer.is_submission();
+        let session_id = transfer.session_id;
         let mut priority = transfer.priority();
         if is_submission {
             let job = transfer.payload.job();
@@ -196,7 +198,8 @@ impl Core<'_, '_> {
             return true;
         }
         // A rank is `(is_from_client, priority, sequence number)`.
-        let (priority, last_rank) = (transfer.priority(), (true, u8::MAX, u64::MAX));
+        let priority = transfer.priority();
+        let last_rank = (true, u8::MAX, u64::MAX);
         let is_behind_others = queue.has_at_least_as_urgent(session_id, priority)
             || transfer.is_submission() && queue.has_submission_before((true, priority, 0))
             || self.is_resubmission(token) && queue.has_submission_before(last_rank);

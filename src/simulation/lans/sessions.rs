@@ -214,7 +214,9 @@ impl Sessions {
         if payload.is_document() {
             self.document_tokens.entry(payload.job()).or_default().push(self.transfers.next_id());
         }
-        let (is_admitted, was_queued, write_event) = (false, false, None);
+        let is_admitted = false;
+        let was_queued = false;
+        let write_event = None;
         self.created_count += 1;
         self.transfers.add(Transfer {
             from,
@@ -275,7 +277,8 @@ impl Sessions {
             self.unadmitted.remove(&(transfer.payload.job(), token));
         }
         transfer.is_admitted = true;
-        let (session_id, transfers) = (transfer.session_id, &self.transfers);
+        let session_id = transfer.session_id;
+        let transfers = &self.transfers;
         let is_less_urgent =
             |other: u32| may_overtake && transfers[other].priority() > transfers[token].priority();
         let is_queued = self.transport.put_ahead_of(session_id, token, now, is_less_urgent);

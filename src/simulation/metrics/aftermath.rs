@@ -32,7 +32,8 @@ pub(in crate::simulation) fn follow(
 ) -> Result<(), RunStopped> {
     // The results of faxes that are not due would depend on how long the others are followed.
     let end = run.context.now;
-    let (mut followed, mut not_due) = (Vec::new(), Vec::new());
+    let mut followed = Vec::new();
+    let mut not_due = Vec::new();
     for job in in_flight(run) {
         if job.due <= end { &mut followed } else { &mut not_due }.push(job.id);
     }

@@ -127,7 +127,8 @@ impl<O: Observer> Simulation<'_, O> {
         {
             return false;
         }
-        let (first, second) = (Node::Server(first), Node::Server(second));
+        let first = Node::Server(first);
+        let second = Node::Server(second);
         let mut disturbances = self.state.context.scenario.disturbances.iter();
         !disturbances.any(|it| it.applies_to(at, first, second) || it.applies_to(at, second, first))
     }

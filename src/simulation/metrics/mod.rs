@@ -636,7 +636,8 @@ fn mean_background_load(lan: &LanSpec, start: Time, end: Time) -> f64 {
     }
     let stage_ends = lan.other_traffic.iter().skip(1).map(|next| next.at).chain([end]);
     let stages = lan.other_traffic.iter().zip(stage_ends).map(|(stage, until)| {
-        let (from, until) = (stage.at.max(start), until.min(end));
+        let from = stage.at.max(start);
+        let until = until.min(end);
         stage.load * until.max(from).since(from).as_secs_f64()
     });
     stages.sum::<f64>() / end.since(start).as_secs_f64()
@@ -713,11 +714,13 @@ impl MetricsCollector {
         events: u64,
         digest: &Digest,
     ) -> Record {
-        let (takeovers, directions) = (&self.takeovers, self.outcomes.directions.each_ref());
+        let takeovers = &self.takeovers;
+        let directions = self.outcomes.directions.each_ref();
         let name = |server: ServerId| scenario.server_name(server).to_owned();
         let sites = scenario.sites();
         let carried_erlangs: f64 = resources.servers.iter().map(|it| it.lines_busy_mean).sum();
-        let (mut handed_over, mut helped) = (vec![0; sites.len()], vec![0; sites.len()]);
+        let mut handed_over = vec![0; sites.len()];
+        let mut helped = vec![0; sites.len()];
         for (&(requester, helper, ..), count) in takeovers {
             handed_over[requester.index()] += count;
             helped[helper.index()] += count;

@@ -249,7 +249,9 @@ impl DirectionCounts {
                 }
                 // Go through the jobs in flight, oldest first. The two sums cover the samples that
                 // took longer than the current job's age.
-                let (mut total_sum, mut on_time_sum, mut expected_on_time) = (0, 0, 0.0);
+                let mut total_sum = 0;
+                let mut on_time_sum = 0;
+                let mut expected_on_time = 0.0;
                 for (bucket_total, bucket_on_time) in totals.iter().zip(buckets).skip(1).rev() {
                     (total_sum, on_time_sum) =
                         (total_sum + bucket_total, on_time_sum + bucket_on_time);

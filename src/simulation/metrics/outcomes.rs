@@ -15,8 +15,8 @@ use crate::scenario::{Scenario, Traffic};
 /// Returns for each source the direction that has all its faxes and no others, if there is one. Such a
 /// source needs no totals of its own.
 pub(super) fn sole_directions(scenario: &Scenario) -> Vec<Option<Direction>> {
-    let (directions, mut sources): (Vec<_>, _) =
-        (scenario.traffic.iter().map(Traffic::directions).collect(), [0; 3]);
+    let directions: Vec<_> = scenario.traffic.iter().map(Traffic::directions).collect();
+    let mut sources = [0; 3];
     for &direction in directions.iter().flatten() {
         sources[direction as usize] += 1;
     }

@@ -187,7 +187,8 @@ impl<'s> Core<'s, '_> {
     /// Determines which traffic gets through from now on.
     pub(crate) fn update_service_state(&mut self) {
         self.record_service_so_far();
-        let (scenario, upcoming) = (self.context.scenario, self.upcoming_reactions());
+        let scenario = self.context.scenario;
+        let upcoming = self.upcoming_reactions();
         let mut hung_parts = Vec::new();
         for part in self.outages.down() {
             if let Part::Line(server) = *part

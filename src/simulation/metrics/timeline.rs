@@ -148,7 +148,8 @@ impl TimelineRecorder {
             let busy = &mut self.busy_lines[server.index()];
             *busy = busy.saturating_sub(1);
             if let (Some(started_at), Some(_)) = (started_at, parties.peer) {
-                let (server, times) = (server.index(), [started_at, now]);
+                let server = server.index();
+                let times = [started_at, now];
                 self.record_call(LineOccupancy {
                     server,
                     line: UNKNOWN_LINE,

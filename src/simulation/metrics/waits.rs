@@ -63,7 +63,8 @@ impl<'r, 's> WaitFacts<'r, 's> {
     /// Returns the faxes that lack only a line or a channel of `server`: those in its queue for a
     /// line, and those that are queued for a number that has become free.
     pub fn faxes_awaiting_line(&self, server: ServerId) -> Vec<JobId> {
-        let (faxes, scenario) = (&self.0.faxes, self.0.context.scenario);
+        let faxes = &self.0.faxes;
+        let scenario = self.0.context.scenario;
         let destinations = &self.0.servers.controlling_site(server).station.destinations;
         let mut waiting = destinations.jobs_where(|(dialler, _)| *dialler == server);
         waiting.retain(|&job| {
@@ -186,7 +187,8 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns the servers among which the client of `job` may choose.
     pub(crate) fn permitted_servers(&self, job: JobId) -> Vec<ServerId> {
-        let (context, servers) = (&self.0.context, &self.0.servers);
+        let context = &self.0.context;
+        let servers = &self.0.servers;
         let listed = &context.scenario.clients[self.0.faxes.get(job).submitted_for.index()].servers;
         let mut permitted: Vec<_> =
             listed.iter().map(|&server| servers.acting_server(server)).collect();

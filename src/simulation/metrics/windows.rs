@@ -90,8 +90,8 @@ pub(crate) fn measure_with_checkpoints(
     let mut run = Simulation::new(scenario, (&mut collectors, observer));
     let simulation = run.core_mut();
     let watch_service = |probe: &WindowedMetric| {
-        let (get, measured) =
-            (metrics::service_accessor(&probe.metric)?, scenario.measured_window());
+        let get = metrics::service_accessor(&probe.metric)?;
+        let measured = scenario.measured_window();
         let window = probe.window.map_or(Some(measured), |it| it.intersection(measured));
         Some((get, window.map(|it| simulation.service.watch(it))))
     };
@@ -119,8 +119,9 @@ pub(crate) fn measure_with_checkpoints(
         resources.untriggered_faults = finished.parts.untriggered_faults;
     }
     let service_records = finished.parts.service_by_window.clone();
-    let (resources, events, digest) =
-        (resources.unwrap_or(finished.parts), finished.events, finished.digest);
+    let resources = resources.unwrap_or(finished.parts);
+    let events = finished.events;
+    let digest = finished.digest;
     let read = |metrics: &MetricsCollector| metrics.results(&resources, scenario, events, &digest);
     let mut values = collectors.values(probes, &indices, &read);
     for (value, service_probe) in values.numbers.iter_mut().zip(service_probes) {

@@ -19,7 +19,8 @@ const SAMPLES: u32 = 400;
 pub(super) fn fraction_in_time(scenario: &Scenario, server: ServerId, peer: ServerId) -> f64 {
     let stream = RandomStreams::new(0, 0).stream("documents for copy calls");
     let mut call = CopyCall { scenario, server, peer, stream };
-    let (mut in_time, mut total) = (0.0, 0.0);
+    let mut in_time = 0.0;
+    let mut total = 0.0;
     for (traffic, faxes) in active_traffic(scenario) {
         let mut add = |weight: f64, fraction: f64| {
             in_time += weight * fraction;

@@ -227,7 +227,8 @@ impl NetworkState<'_, '_> {
         shortage: Shortage,
         reply_of: &dyn Fn(ServerId) -> Reply,
     ) -> Round<'_> {
-        let (requester, strategy) = (self.model.setup(server), negotiation.strategy);
+        let requester = self.model.setup(server);
+        let strategy = negotiation.strategy;
         let mut peers = Vec::new();
         for &id in &requester.peers {
             let is_alive = self.works(Part::Server(id));
@@ -243,8 +244,8 @@ impl NetworkState<'_, '_> {
 
     /// Returns the capacity that `peer` advertises while it is idle.
     fn capacity(&self, peer: ServerId, polling: Polling) -> FreeCapacity {
-        let (disk, lines) =
-            (self.model.scenario.servers[peer.index()].disk, self.dialling_lines(peer));
+        let disk = self.model.scenario.servers[peer.index()].disk;
+        let lines = self.dialling_lines(peer);
         FreeCapacity {
             memory: if self.works(Part::Disk(peer)) { disk } else { Bytes::ZERO },
             memory_in_all: disk,

@@ -161,7 +161,8 @@ impl Round<'_> {
         let mut offers = offers.to_vec();
         offers.stable_sort_by_key(|offer| self.rank(offer, None));
         let avoids = |excluded| sample_avoids(excluded, size, self.peers.len());
-        let (mut outcome, mut excluded) = (RoundOutcome::UNHELPED, self.fatal_silences());
+        let mut outcome = RoundOutcome::UNHELPED;
+        let mut excluded = self.fatal_silences();
         let in_time = avoids(excluded);
         for tied in offers.chunk_by(|a, b| self.rank(a, None) == self.rank(b, None)) {
             outcome.accept_one_of(tied, avoids(excluded) - avoids(excluded + tied.len()));
@@ -200,7 +201,8 @@ fn sample_avoids(excluded: usize, size: usize, total: usize) -> f64 {
 /// Asks up to `probes` of `peers` in random order, and accepts the first offer.
 fn ask_in_turn(peers: &[Respondent], probes: usize, tolerated_timeouts: usize) -> RoundOutcome {
     let offers: Vec<_> = peers.iter().copied().filter(Respondent::makes_offer).collect();
-    let (silent, refusing) = (count(peers, Reply::Silence), count(peers, Reply::Refusal));
+    let silent = count(peers, Reply::Silence);
+    let refusing = count(peers, Reply::Refusal);
     let mut outcome = RoundOutcome { unhelped: 0.0, ..RoundOutcome::UNHELPED };
     // The probability that the round is still open, indexed by its timeouts so far.
     let mut open = vec![1.0];

@@ -57,7 +57,8 @@ impl NetworkState<'_, '_> {
     /// Returns the fraction of the faxes of `server` that are not lost to a trunk that is silent or
     /// drops every call. Calls reach the next only while it is full, or with `retry-on-next-trunk`.
     pub(super) fn trunk_share(&self, server: ServerId, direction: Direction) -> f64 {
-        let (scenario, faxless) = (self.model.scenario, &self.model.faxless_trunks);
+        let scenario = self.model.scenario;
+        let faxless = &self.model.faxless_trunks;
         let silent = &self.access.silent;
         if faxless.is_empty() && silent.is_empty() {
             return 1.0;
@@ -87,7 +88,9 @@ impl NetworkState<'_, '_> {
                 lines += self.working_lines(server);
             }
         }
-        let (mut calls, mut voice_erlangs, mut is_rate_limited) = (0, 0.0, false);
+        let mut calls = 0;
+        let mut voice_erlangs = 0.0;
+        let mut is_rate_limited = false;
         for &trunk in trunks {
             let mut capacity = self.calls_on_trunk(server, trunk, direction);
             // A call takes about a minute, so a limit per minute acts like as many channels.

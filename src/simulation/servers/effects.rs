@@ -205,8 +205,8 @@ impl Core<'_, '_> {
     #[inline]
     pub(super) fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
         let site = &self.servers[server];
-        let (incarnation, at) =
-            (site.lifecycle.incarnation(), self.context.now + site.config.diagnosis_time());
+        let incarnation = site.lifecycle.incarnation();
+        let at = self.context.now + site.config.diagnosis_time();
         let job_ref = request.subject.job().map(|job| self.faxes.reference(job));
         let diagnosis = self.servers.diagnoses.insert((request, incarnation, job_ref)) as u32;
         let event = SimEvent::DiagnosisDone { server, diagnosis };
@@ -318,7 +318,8 @@ impl Core<'_, '_> {
             (Medium::Pstn, Node::Server(to)) => self.start_control_call(from, to, message),
             _ => false,
         };
-        let (from, payload) = (Node::Server(from), Payload::Control(message));
+        let from = Node::Server(from);
+        let payload = Payload::Control(message);
         if was_sent_by_call {
             return;
         }

@@ -111,7 +111,8 @@ impl Core<'_, '_> {
         let Self { context, servers, step_state, faxes, telephony, .. } = self;
         let Site { station, lines, renderer, config, dial_preparations, .. } = &mut servers[server];
         let Context { scenario, assumptions, now, .. } = context;
-        let (first_effect, now) = (step_state.effects.len(), *now);
+        let first_effect = step_state.effects.len();
+        let now = *now;
         let mut environment = SimEnvironment {
             server,
             now,
@@ -227,7 +228,8 @@ impl Core<'_, '_> {
     /// Steps a node that may loop, or emit wrong addresses.
     #[inline(never)]
     fn step_custom_node(&mut self, server: ServerId, input: &Input) {
-        let (now, first_action) = (self.context.now, self.step_state.actions.len());
+        let now = self.context.now;
+        let first_action = self.step_state.actions.len();
         let parts = self.context.scenario.servers.iter().map(|spec| 1 + u64::from(spec.lines));
         self.step_state
             .loop_guard

@@ -69,7 +69,8 @@ impl Core<'_, '_> {
 
     /// Aborts the handover of job `id` if it is still unanswered. A later one may have replaced it.
     pub(crate) fn on_handover_timeout(&mut self, from: ServerId, to: ServerId, id: JobId) {
-        let (sender, receiver) = (Node::Server(from), Node::Server(to));
+        let sender = Node::Server(from);
+        let receiver = Node::Server(to);
         if self.faxes.is_alive(id)
             && self.lans.sessions().document_transfers_between(id, sender, receiver).is_empty()
         {
@@ -149,7 +150,8 @@ impl Core<'_, '_> {
         self.record_complete_copy(to, id);
         self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
         let job = self.faxes.get(id);
-        let (counted, help_request) = (job.counted, job.help_request);
+        let counted = job.counted;
+        let help_request = job.help_request;
         let position =
             job.handovers().iter().position(|handover| handover.from == from && handover.to == to);
         let Some(position) = position else { return };
@@ -201,7 +203,8 @@ impl Core<'_, '_> {
         let handover = self.faxes.end_handover(id, position);
         let counted = self.faxes.get(id).counted;
         let Handover { from, to, call, arriving, .. } = handover;
-        let (sender, receiver) = (Node::Server(from), Node::Server(to));
+        let sender = Node::Server(from);
+        let receiver = Node::Server(to);
         self.drop_transfers(self.lans.sessions().document_transfers_between(id, sender, receiver));
         if let Some(call) = call {
             self.close_call(call);

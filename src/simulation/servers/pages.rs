@@ -24,8 +24,9 @@ impl Core<'_, '_> {
         else {
             return;
         };
-        let (job, from, bytes) =
-            (call.job(), call.server, self.faxes.page_size(self.context.scenario, call));
+        let job = call.job();
+        let from = call.server;
+        let bytes = self.faxes.page_size(self.context.scenario, call);
         if self.try_store(to, job, Some(from), bytes) {
             self.send_page_confirmation(call_id);
         } else {
@@ -71,7 +72,8 @@ impl Core<'_, '_> {
     fn report_page_released(&mut self, call_id: u32) {
         let call = &mut self.telephony[call_id];
         call.hold_reported = false;
-        let (server, job) = (call.server, call.job());
+        let server = call.server;
+        let job = call.job();
         self.accounts().charge_time_to(job, Cause::Call);
         self.emit_for_job(job, TraceEvent::HeldNoMore { server, job });
     }

@@ -60,7 +60,8 @@ impl Core<'_, '_> {
     /// produced.
     pub(crate) fn replace_bitmap_with_encoded(&mut self, encoder: ServerId, id: JobId) {
         let holder = self.disk_for(encoder, id);
-        let (disk, legs) = (self.servers.disk(holder), self.faxes.get(id).image_group);
+        let disk = self.servers.disk(holder);
+        let legs = self.faxes.get(id).image_group;
         if !disk.has(disk.image_holder(legs.first, id)) {
             return;
         }

@@ -186,8 +186,8 @@ pub(crate) fn node_setups(
     policy: &Policy,
     peers: &PeerTopology<'_>,
 ) -> Vec<ServerSetup> {
-    let (ids, assumptions) =
-        ((0..scenario.servers.len()).map(ServerId::from), policy.assumptions());
+    let ids = (0..scenario.servers.len()).map(ServerId::from);
+    let assumptions = policy.assumptions();
     ids.map(|id| node_setup(id, known_peers(id, scenario, &assumptions, peers), scenario)).collect()
 }
 

@@ -67,7 +67,10 @@ impl Core<'_, '_> {
         };
         let call = &mut self.telephony[call_id];
         call.is_continued = true;
-        let (server, line, remote, channels) = (call.server, call.line, call.remote, call.channels);
+        let server = call.server;
+        let line = call.line;
+        let remote = call.remote;
+        let channels = call.channels;
         let v34 = call.times.v34();
         self.end_call(call_id, CallEnd::Complete);
         assert_eq!(self.telephony.next_call_id(), call_id, "the line's token stays valid");

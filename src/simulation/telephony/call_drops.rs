@@ -231,7 +231,8 @@ impl Telephony {
         if !matches!(call.kind, CallKind::Incoming | CallKind::Outgoing) {
             return;
         }
-        let (id, first_page) = (call.job(), call.pages_confirmed);
+        let id = call.job();
+        let first_page = call.pages_confirmed;
         let mut point = DropPoint::earlier(
             lost_position(faxes, call),
             self.sample_remote_drop(context, faxes, call_id),

@@ -121,7 +121,8 @@ impl CallHistory {
 
     /// Records an outgoing call that ended because its server crashed.
     pub(super) fn record_crash(&mut self, call: EndedCall, behaviour: &ServerBehaviour) {
-        let (server, is_complete) = (call.server, call.end == CallEnd::Complete);
+        let server = call.server;
+        let is_complete = call.end == CallEnd::Complete;
         let earlier_pages = self.pages_sent_by(server);
         let (pages_sent, stops_after) = match behaviour.after_crash {
             CrashRecovery::Resume if is_complete => return,

@@ -99,7 +99,8 @@ impl<'s> Core<'s, '_> {
         if let Some(detour) = self.balance(id) {
             return Some(Box::new(detour));
         }
-        let (scenario, access) = (self.context.scenario, self.detection.access());
+        let scenario = self.context.scenario;
+        let access = self.detection.access();
         let passes = |server| access.failed_service_check(server).is_none();
         // With a service check, every hunt group has a balancer, so this is the number of one server.
         if scenario.failover

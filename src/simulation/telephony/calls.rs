@@ -658,7 +658,8 @@ impl Core<'_, '_> {
     /// Notifies the server of the end of an incoming call. If the call failed, the caller redials
     /// or gives up.
     pub(crate) fn on_incoming_call_ended(&mut self, call_id: u32, call: &Call, end: CallEnd) {
-        let (server, job) = (call.server, call.job());
+        let server = call.server;
+        let job = call.job();
         self.faxes.detach_call(call_id, job);
         self.accounts().record_call_failure_cause(call, end);
         if call.stage != CallStage::Unanswered {

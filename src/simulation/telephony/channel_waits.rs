@@ -79,7 +79,8 @@ impl TurnaroundAdmission<'_> {
 impl Core<'_, '_> {
     fn admission(&self, server: ServerId) -> TurnaroundAdmission<'_> {
         let site = &self.servers[server];
-        let (lines, preparations) = (&site.lines, site.dial_preparations);
+        let lines = &site.lines;
+        let preparations = site.dial_preparations;
         TurnaroundAdmission { server, telephony: &self.telephony, lines, preparations }
     }
 

@@ -46,7 +46,8 @@ impl Core<'_, '_> {
     pub(crate) fn index_line_waiter(&mut self, server: ServerId, job: JobId) {
         if self.is_waiting_for_line(server, job) {
             let fax = self.faxes.get(job);
-            let (priority, to) = (fax.dial_priority, fax.facsimile);
+            let priority = fax.dial_priority;
+            let to = fax.facsimile;
             self.servers.line_waiters(server).insert(job, priority, to);
         } else {
             self.servers.line_waiters(server).remove(job);

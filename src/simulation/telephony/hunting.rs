@@ -74,7 +74,8 @@ impl Core<'_, '_> {
     /// Returns the peers to which the call of job `id` can fail over. There are none unless the
     /// whole load balancer is known to be out of service.
     pub(super) fn peers_for_call(&self, id: JobId, route: &BalancerRoute) -> Vec<ServerId> {
-        let (in_rotation, access) = (route.in_rotation(), self.detection.access());
+        let in_rotation = route.in_rotation();
+        let access = self.detection.access();
         if route.dead_end().is_some()
             || matches!(route.number, FaxNumber::Server(server) if self.awaits_move_of_number(server))
             || in_rotation.iter().any(|&server| {

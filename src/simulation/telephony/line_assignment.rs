@@ -192,15 +192,16 @@ impl Core<'_, '_> {
         if !self.can_start_dial(server) || !self.servers.may_want_line(server) {
             return;
         }
-        let (event, demand) = ((self.context.now, self.event_count), self.line_demand(server));
+        let event = (self.context.now, self.event_count);
+        let demand = self.line_demand(server);
         if self.servers[server].line_reviews.record(event, demand) {
             self.assign_lines(server);
         }
     }
 
     fn line_demand(&self, server: ServerId) -> LineDemand {
-        let (node, station) =
-            (self.servers.node(server), &self.servers.controlling_site(server).station);
+        let node = self.servers.node(server);
+        let station = &self.servers.controlling_site(server).station;
         let destination = self.servers.destination_awaiting_line(server);
         LineDemand {
             spare_lines: self.spare_lines(server),

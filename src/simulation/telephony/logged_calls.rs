@@ -59,8 +59,13 @@ impl Core<'_, '_> {
     #[inline(never)]
     pub(super) fn continue_logged_call(&mut self, call_id: u32) -> bool {
         let call = &self.telephony[call_id];
-        let (kind, server, line, remote) = (call.kind, call.server, call.line, call.remote);
-        let (channels, batch, v34) = (call.channels, call.batch, call.times.v34());
+        let kind = call.kind;
+        let server = call.server;
+        let line = call.line;
+        let remote = call.remote;
+        let channels = call.channels;
+        let batch = call.batch;
+        let v34 = call.times.v34();
         let Some(previous) = call.try_job() else { return false };
         let job = match kind {
             CallKind::Outgoing => self.take_following_dial(server, previous),

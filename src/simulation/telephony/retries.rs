@@ -20,9 +20,11 @@ impl Core<'_, '_> {
     /// Prepares the next attempt after the outgoing `call`. Returns the end to report to the
     /// protocol.
     pub(crate) fn apply_retry_rules(&mut self, call: &Call, end: CallEnd) -> CallEnd {
-        let (server, id) = (call.server, call.job());
+        let server = call.server;
+        let id = call.job();
         let site = &self.servers[server];
-        let (behaviour, has_crashed) = (site.config.behaviour(), site.lifecycle.is_stopped());
+        let behaviour = site.config.behaviour();
+        let has_crashed = site.lifecycle.is_stopped();
         if end == CallEnd::Complete && !has_crashed {
             return end;
         }

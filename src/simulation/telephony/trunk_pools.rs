@@ -50,7 +50,8 @@ impl TrunkPools {
                 pools.by_trunk[trunk] = Some(pool_index);
             }
             pools.by_server.push(pool_index);
-            let (server, pool) = (ServerId::from(index), &mut pools.pools[pool_index]);
+            let server = ServerId::from(index);
+            let pool = &mut pools.pools[pool_index];
             pool.servers.push(server);
             pool.claimants.push(server);
             if trunks.iter().any(|it| scenario.trunks[it.index()].when_full == WhenFull::Wait) {

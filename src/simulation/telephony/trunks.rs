@@ -323,7 +323,8 @@ impl TrunkTable {
     /// not track channels.
     #[inline]
     pub(crate) fn idle_channels(&self, server: ServerId) -> u32 {
-        let (mut idle, mut waits) = (0, false);
+        let mut idle = 0;
+        let mut waits = false;
         for trunk in self.trunks_of(server) {
             idle += trunk.idle(ChannelUse::Outgoing);
             waits |= trunk.makes_servers_wait();
@@ -376,7 +377,8 @@ impl TrunkTable {
 
     /// Returns the fraction of the channels of `server` that the failure of `part` takes away.
     pub(crate) fn fraction_lost_to(&self, part: Part, server: ServerId) -> f64 {
-        let (mut lost, mut total) = (0, 0);
+        let mut lost = 0;
+        let mut total = 0;
         for &(trunk, access) in self.all_of(server) {
             let channels = self.trunks[trunk.index()].channels;
             total += channels;
@@ -611,7 +613,8 @@ impl Core<'_, '_> {
             return;
         }
         // Count the call against the last trunk that it would have tried.
-        let (fax, scenario) = (self.faxes.get(job), self.context.scenario);
+        let fax = self.faxes.get(job);
+        let scenario = self.context.scenario;
         let is_tried = |trunk| {
             fax.direction != Direction::Incoming
                 || scenario.trunk_delivers(trunk, self.telephony.numbers.dialled(fax))

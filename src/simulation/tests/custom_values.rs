@@ -52,10 +52,8 @@ impl Protocol for Courier {
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
         let &Settings { bytes, copies, job, by_call, multiplies, from_all } = settings;
-        let (message, way) = (
-            Message::custom(job, &Parcel { bytes }),
-            if by_call { Medium::Pstn } else { Medium::Lan },
-        );
+        let message = Message::custom(job, &Parcel { bytes });
+        let way = if by_call { Medium::Pstn } else { Medium::Lan };
         let mut send = |to, count| {
             (0..count).for_each(|_| out.put(Output::Send { to: Node::Server(to), message, way }));
         };
@@ -173,8 +171,8 @@ fn equal_messages_all_arrive_whatever_their_job_even_through_a_wrapper() {
 #[test]
 #[ignore = "sends a million messages"]
 fn flood_of_messages_stops_at_a_limit() {
-    let (scenario, settings) =
-        (network(&[]), Settings { copies: 1, multiplies: true, ..Settings::default() });
+    let scenario = network(&[]);
+    let settings = Settings { copies: 1, multiplies: true, ..Settings::default() };
     let mut simulation = Simulation::start(&scenario, &policy::<Courier>(&settings), None, ());
     while simulation.advance(Time::ZERO + scenario.length) {}
     let Err(RunStopped::LimitExceeded(error)) = simulation.check_limits() else {

@@ -164,7 +164,8 @@ fn fast_clock_shortens_timers() {
     // The clock of server 15 runs four times too fast, so its 100 s timer expires after 25 s.
     let scenario = network_with(&["server15.clock=4"], "");
     let mut script = script_at(&scenario, 20);
-    let (timer, span) = (Timer::Redial(OUTGOING_JOB), Span::from_secs(100));
+    let timer = Timer::Redial(OUTGOING_JOB);
+    let span = Span::from_secs(100);
     for server in [S14, S15] {
         script.execute(server, Output::Arm { timer, span });
     }

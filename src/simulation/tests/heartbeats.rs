@@ -32,10 +32,9 @@ fn heartbeat_is_not_traced_or_hashed_as_an_ordinary_message() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    let (heartbeats_before, digest_before) = (
-        heartbeat_count(&script),
-        script.sim.state.context.digest.get(crate::base::engine::DigestLevel::Messages),
-    );
+    let heartbeats_before = heartbeat_count(&script);
+    let digest_before =
+        script.sim.state.context.digest.get(crate::base::engine::DigestLevel::Messages);
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(21);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);

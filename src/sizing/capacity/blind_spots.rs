@@ -100,7 +100,8 @@ impl BlindSpotProbes {
     /// each part that may fail.
     pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
         let situation = trial.situation;
-        let (scenario, claims) = (situation.scenario(), &situation.criteria.claims);
+        let scenario = situation.scenario();
+        let claims = &situation.criteria.claims;
         let accepts_delay = covers_all_calls(scenario, claims, Direction::Outgoing, counts_delay);
         let find_blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
             let runs = trial.evaluator.runs(case);

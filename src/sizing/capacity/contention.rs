@@ -90,7 +90,9 @@ pub(super) fn find_ceiling<E>(
             point
         };
         // Positions below `floor` are too low, and `tried` is the lowest that may not be.
-        let (mut floor, mut tried, mut step) = (0, length, length.div_ceil(MAX_STEPS));
+        let mut floor = 0;
+        let mut tried = length;
+        let mut step = length.div_ceil(MAX_STEPS);
         while tried > floor {
             let mut position = tried.saturating_sub(step).max(floor);
             if is_blind {

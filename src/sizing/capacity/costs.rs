@@ -41,7 +41,8 @@ impl<E: From<CandidateError>> PlanJudge<'_, '_, E> {
             Search::new(steps, self.limit.usual).with_checks(2 * steps.ilog2() as usize + 3);
         let mut most_runs = self.limit.usual.min(MIN_REPORTED_RUNS);
         while let (Some(index), Some(_)) = (search.next(), candidates.get(1)) {
-            let [capacity, next_capacity] = [candidates[index], candidates[index + 1]];
+            let capacity = candidates[index];
+            let next_capacity = candidates[index + 1];
             let progress = match search.best_so_far().map(|index| candidates[index]) {
                 Some(enough) => format!("more than {enough} {noun} do not pay off"),
                 None => "costs".to_owned(),
@@ -49,10 +50,8 @@ impl<E: From<CandidateError>> PlanJudge<'_, '_, E> {
             let mut is_enough = TargetVerdict::Undecided;
             for run_count in search.checkpoints() {
                 most_runs = most_runs.max(run_count);
-                let [lost_now, lost_with_next] = [
-                    self.lost_faxes(capacity, run_count, &progress)?,
-                    self.lost_faxes(next_capacity, run_count, &progress)?,
-                ];
+                let lost_now = self.lost_faxes(capacity, run_count, &progress)?;
+                let lost_with_next = self.lost_faxes(next_capacity, run_count, &progress)?;
                 let savings = lost_now
                     .iter()
                     .zip(&lost_with_next)

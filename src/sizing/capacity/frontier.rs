@@ -243,7 +243,8 @@ mod tests {
             let with = |wanted| -> Vec<Point> {
                 points(&sizes).into_iter().filter(|it| verdict(it) == wanted).collect()
             };
-            let (met, mut undecided) = (with(TargetVerdict::Yes), with(TargetVerdict::Undecided));
+            let met = with(TargetVerdict::Yes);
+            let mut undecided = with(TargetVerdict::Undecided);
             let mut minimal = met.clone();
             minimal.retain(|point| !met.iter().any(|it| it != point && is_at_most(it, point)));
             if met.is_empty() {

@@ -65,7 +65,8 @@ pub(crate) fn add_caveats(
 
 /// Returns what the outages of `situations` assume about numbers and clients.
 fn outage_notes(situations: &[Situation]) -> Vec<String> {
-    let (mut moved, mut clients) = (Vec::new(), CompactSet::new());
+    let mut moved = Vec::new();
+    let mut clients = CompactSet::new();
     for case in situations.iter().flat_map(Situation::all_cases) {
         let faults = &case.scenario.faults;
         for (index, fault) in faults.iter().enumerate().filter(|(_, fault)| fault.active) {

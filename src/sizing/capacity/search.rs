@@ -108,7 +108,8 @@ impl Search {
 
     /// Returns the index in `remaining` to try next, given the `expected` result.
     fn next_near(&self, expected: &Range<usize>, remaining: &Range<usize>) -> usize {
-        let (first, answer) = (expected.start, expected.end);
+        let first = expected.start;
+        let answer = expected.end;
         let ends = [Some(answer), first.checked_sub(1), answer.checked_sub(1), Some(first)];
         let middle = remaining.start.midpoint(remaining.end);
         if let Some(index) = ends.into_iter().flatten().find(|it| remaining.contains(it)) {
@@ -327,7 +328,8 @@ mod tests {
         fn finds_the_whole_inconclusive_range(
             count in 1_usize..200, a in 0_usize..200, b in 0_usize..200,
         ) {
-            let (misses_below, meets_from) = (a.min(b).min(count - 1), a.max(b).min(count - 1));
+            let misses_below = a.min(b).min(count - 1);
+            let meets_from = a.max(b).min(count - 1);
             let (answer, undecided, tries) =
                 search_with_inconclusive_range(count, misses_below, meets_from);
             prop_assert_eq!((answer, undecided), (Some(meets_from), misses_below..meets_from));

@@ -291,7 +291,8 @@ impl Situation {
 
     /// Returns the components that are down in the case at index `case`, if any.
     pub(super) fn failed_part(&self, case: usize) -> Option<Vec<Component>> {
-        let (scenario, failed) = (&self.cases[case].scenario, self.cases[case].failed_parts());
+        let scenario = &self.cases[case].scenario;
+        let failed = self.cases[case].failed_parts();
         (!failed.is_empty()).then(|| failed.iter().map(|part| scenario.component(*part)).collect())
     }
 }

@@ -256,8 +256,8 @@ impl Criteria {
         window: Window,
     ) {
         let metric = canonical_metric_name(&targets.claims[target].measure);
-        let (scope, is_diluted) =
-            (FaxScope::of_metric(scenario, &metric), is_diluted_by_time(&metric));
+        let scope = FaxScope::of_metric(scenario, &metric);
+        let is_diluted = is_diluted_by_time(&metric);
         let load =
             scope.faxes_in(window) / (window.length().as_secs_f64() / HOUR.as_secs_f64()).max(1.0);
         self.loads[target] = self.loads[target].max(load);
@@ -402,7 +402,8 @@ impl Criteria {
         metric: &str,
         window: Option<Window>,
     ) -> Option<LossProbes> {
-        let (claim, offered) = (&self.claims[target], metrics::offered_metric(metric));
+        let claim = &self.claims[target];
+        let offered = metrics::offered_metric(metric);
         let scope = offered.strip_suffix("offered")?;
         let is_of_source = !["", "outgoing.", "incoming.", "internal."].contains(&scope);
         if !needs_deliveries(metric) {

@@ -52,7 +52,8 @@ impl ExcerptPlan {
             .filter_map(|check| Some((check, windows_for(scenario, criteria, check)?)))
             .collect();
         options.stable_sort_by(|a, b| cost(&a.1).total_cmp(&cost(&b.1)));
-        let (mut windows, mut checks) = (Vec::new(), Vec::new());
+        let mut windows = Vec::new();
+        let mut checks = Vec::new();
         for (check, own_windows) in options {
             let joined = merge([&windows[..], &own_windows].concat());
             if cost(&joined) <= MAX_COST * scenario.simulated_faxes() {
@@ -69,7 +70,8 @@ impl ExcerptPlan {
         if has_rare_backlogs(scenario) || !scenario.has_separable_faxes() {
             return None;
         }
-        let (mut windows, mut checks) = (Vec::new(), Vec::new());
+        let mut windows = Vec::new();
+        let mut checks = Vec::new();
         for (index, check) in criteria.checks.iter().enumerate() {
             if let Some(own_windows) = windows_for(scenario, criteria, index) {
                 windows.extend(own_windows);
@@ -168,7 +170,8 @@ impl CorrectedEstimate {
         let sample: PooledSample =
             excerpts.iter().filter_map(|run| check.observe(run.as_ref())).collect();
         let estimate = sample.estimate(true);
-        let (pooled, mean_weight) = (estimate.value()?, estimate.trials? / excerpts.len() as f64);
+        let pooled = estimate.value()?;
+        let mean_weight = estimate.trials? / excerpts.len() as f64;
         // The linearization of the ratio estimator.
         let residual = |run: &R| {
             let measured = check.observe(run.as_ref());

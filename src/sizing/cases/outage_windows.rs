@@ -28,14 +28,16 @@ impl TargetWindows<'_> {
     /// dilute a slow takeover, and the peak hours within it. If the outage may hold up a burst, each hour
     /// after the repair counts too, until that burst expires. Windows without its faxes are left out.
     pub(crate) fn of_outage(&self, claim: &MetricClaim, outage: Window) -> Vec<Window> {
-        let (scenario, metric) = (self.scenario, &claim.measure);
+        let scenario = self.scenario;
+        let metric = &claim.measure;
         if !is_diluted_by_time(metric) {
             return vec![outage];
         }
         let scope = FaxScope::of_metric(scenario, metric);
         let beginnings = [DAY, HOUR].into_iter().filter(|&length| length < outage.length());
         let beginnings = beginnings.map(|length| Window { until: outage.from + length, ..outage });
-        let (mut windows, mut hours) = (Vec::new(), Vec::new());
+        let mut windows = Vec::new();
+        let mut hours = Vec::new();
         for period in std::iter::once(outage).chain(beginnings) {
             windows.push(period);
             let directions = [None, scope.direction].into_iter();
@@ -64,11 +66,13 @@ impl TargetWindows<'_> {
 
     /// Returns the metrics and windows in which `claim`, one of `targets`, holds apart from any outage.
     pub(crate) fn of_run(&self, claim: &MetricClaim, targets: &Targets) -> Vec<WindowedMetric> {
-        let (scenario, run, metric) =
-            (self.scenario, self.scenario.measured_window(), canonical_metric_name(&claim.measure));
-        let (all_hours_metric, scope) =
-            (metrics::without_busy_hour(&metric), FaxScope::of_metric(scenario, &metric));
-        let (mut probes, mut windows) = (Vec::new(), Vec::new());
+        let scenario = self.scenario;
+        let run = self.scenario.measured_window();
+        let metric = canonical_metric_name(&claim.measure);
+        let all_hours_metric = metrics::without_busy_hour(&metric);
+        let scope = FaxScope::of_metric(scenario, &metric);
+        let mut probes = Vec::new();
+        let mut windows = Vec::new();
         let is_idle_source =
             metrics::span(&metric).is_some() && scope.source.is_some() && !scope.has_faxes(run);
         if !is_idle_source {

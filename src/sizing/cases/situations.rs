@@ -54,7 +54,9 @@ fn parse_kinds(
     baseline: &LoadedScenario,
     requirements: &Requirements<'_>,
 ) -> Result<Vec<SituationKind>, CaseError> {
-    let (mut overrides, mut factor, mut outage_clauses) = (Vec::new(), None, Vec::new());
+    let mut overrides = Vec::new();
+    let mut factor = None;
+    let mut outage_clauses = Vec::new();
     for clause in description.split(" and ").map(str::trim) {
         if clause.contains('=') {
             overrides.push(clause.to_owned());
@@ -110,7 +112,9 @@ fn parse_outage(
     loaded: &LoadedScenario,
     requirements: &Requirements<'_>,
 ) -> Result<Vec<OutageSpec>, CaseError> {
-    let (mut subjects, mut timing, mut is_complete) = (Vec::new(), None, false);
+    let mut subjects = Vec::new();
+    let mut timing = None;
+    let mut is_complete = false;
     for clause in clauses {
         let words: Vec<_> = clause.split_whitespace().collect();
         let down = words.iter().rposition(|word| *word == "down");
@@ -136,7 +140,8 @@ fn parse_outage(
 /// Parses the words of "at Mon 10:00 for 4 h" into the start and the duration. Either may be absent, and
 /// so may the weekday.
 fn parse_timing(words: &[&str]) -> Result<(Option<Moment>, Option<Span>), CaseError> {
-    let (mut at, mut duration) = (None, None);
+    let mut at = None;
+    let mut duration = None;
     for clause in words.chunk_by(|_, next| !["at", "for"].contains(next)) {
         let text = clause[1..].join(" ");
         match clause[0] {

@@ -54,7 +54,8 @@ pub(crate) fn outage_starts(
     hints: TimeHints<'_>,
 ) -> Vec<Time> {
     let scenario = &*scenario.with_timed_batches();
-    let (peaks, run) = (Peaks::of(scenario), scenario.measured_window());
+    let peaks = Peaks::of(scenario);
+    let run = scenario.measured_window();
     let outage_from =
         |from| Window { from, until: duration.map_or(run.until, |duration| from + duration) };
     let mut bursts: Vec<_> = peaks.largest_bursts().into_iter().map(|(_, burst)| burst).collect();
@@ -138,9 +139,11 @@ fn starts_before_limits(
     targets: &[MetricClaim],
     duration: Span,
 ) -> Vec<Time> {
-    let (traffic, mut starts) = (&scenario.traffic[source], Vec::new());
+    let traffic = &scenario.traffic[source];
+    let mut starts = Vec::new();
     for target in targets {
-        let (metric, scope) = (&target.measure, FaxScope::of_metric(scenario, &target.measure));
+        let metric = &target.measure;
+        let scope = FaxScope::of_metric(scenario, &target.measure);
         let is_covered = metrics::is_about_jobs(metric)
             && !metrics::is_about_calls(metric)
             && traffic.directions().into_iter().any(|direction| scope.includes(source, direction));

@@ -142,7 +142,8 @@ impl KeyedRun for WorkPeaks {
                 self.observe(seed, length, should_continue)
             }
         };
-        let (second, mut confirming) = (observe(SEEDS[1])?, Vec::new());
+        let second = observe(SEEDS[1])?;
+        let mut confirming = Vec::new();
         let count = known.len();
         for (index, pair) in first.value.series.iter().zip(&second.series).enumerate() {
             let peak = common_peak(pair.into(), self.0.measured_window());

@@ -122,7 +122,8 @@ pub(super) fn apply(
     site: &LoadedScenario,
     actions: &[Action],
 ) -> (LoadedScenario, Vec<(Action, Edit)>) {
-    let (mut loaded, mut edits) = (site.clone(), Vec::new());
+    let mut loaded = site.clone();
+    let mut edits = Vec::new();
     for action in actions {
         let Some(edit) = action.edit(&loaded, &edits) else { continue };
         // The search checks a policy itself, because it also tries one that is not permitted.
@@ -321,7 +322,8 @@ fn shorten(scenario: &Scenario, delay: &Delay, to: Span) -> Option<Edit> {
 
 /// Another trunk is worth a retry only if one can fail calls while it seems to work.
 fn retry_on_next_trunk(site: &LoadedScenario) -> Option<Edit> {
-    let (scenario, mut servers) = (&site.scenario, Vec::new());
+    let scenario = &site.scenario;
+    let mut servers = Vec::new();
     let option = |table: &String| format!("servers.{table}.retry-on-next-trunk=true");
     for (index, server) in scenario.servers.iter().enumerate() {
         let trunks: Vec<_> = scenario.trunks_of(index.into()).map(Part::Trunk).collect();
@@ -393,7 +395,9 @@ fn extend_load_balancer(site: &LoadedScenario, group: &str, servers: &[String]) 
 
 /// Lets every server answer every number. Existing load balancers stay in use, with their delays.
 fn share_number(site: &LoadedScenario) -> Option<Edit> {
-    let (scenario, mut set, mut load_balancers) = (&site.scenario, Vec::new(), Vec::new());
+    let scenario = &site.scenario;
+    let mut set = Vec::new();
+    let mut load_balancers = Vec::new();
     let servers: Vec<_> = active_servers(scenario)
         .iter()
         .map(|&server| scenario.server_name(server).to_owned())
@@ -470,7 +474,9 @@ fn share_trunk(site: &LoadedScenario, name: &str) -> Option<Edit> {
 
 /// Clients and callers fail over only to the peers of their server.
 fn complete_peers(site: &LoadedScenario) -> Option<Edit> {
-    let (all, mut servers, mut set) = (&site.scenario.servers, Vec::new(), Vec::new());
+    let all = &site.scenario.servers;
+    let mut servers = Vec::new();
+    let mut set = Vec::new();
     for server in all {
         let Some(listed) = server.peers.as_ref().filter(|peers| peers.len() + 1 < all.len()) else {
             continue;
@@ -489,7 +495,9 @@ fn complete_peers(site: &LoadedScenario) -> Option<Edit> {
 
 /// Moves clients to the servers that have none, so that a crash holds up fewer faxes.
 fn spread_clients(site: &LoadedScenario) -> Option<Edit> {
-    let (scenario, mut set, mut moves) = (&site.scenario, Vec::new(), Vec::new());
+    let scenario = &site.scenario;
+    let mut set = Vec::new();
+    let mut moves = Vec::new();
     let mut counts = vec![0; scenario.servers.len()];
     for client in &scenario.clients {
         counts[client.servers[0].index()] += 1;

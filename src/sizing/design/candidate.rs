@@ -105,7 +105,8 @@ impl Structure {
     }
 
     fn list_failures(&mut self, site: &Site, graph: &NetworkGraph) {
-        let (scenario, mut all) = (&self.loaded.scenario, Vec::new());
+        let scenario = &self.loaded.scenario;
+        let mut all = Vec::new();
         for name in &site.chosen_parts {
             let Ok(parts) = self.loaded.parts_named(name) else { continue };
             let failure = Failure::new(name.clone(), parts, scenario);
@@ -129,7 +130,8 @@ impl Structure {
     }
 
     fn list_groups(&mut self, site: &Site, graph: &NetworkGraph) {
-        let (scenario, mut indices) = (&self.loaded.scenario, CompactMap::new());
+        let scenario = &self.loaded.scenario;
+        let mut indices = CompactMap::new();
         let original = &site.loaded.scenario;
         let owned: CompactMap<_, _> =
             sized_parts(original).map(|(part, _, size)| (part.owner(original), size)).collect();

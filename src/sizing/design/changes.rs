@@ -70,7 +70,8 @@ impl Search<'_, '_> {
         &self,
         design: &Candidate,
     ) -> Result<Vec<ListedChange>, SearchError> {
-        let (structure, mut steps) = (&design.structure, Vec::new());
+        let structure = &design.structure;
+        let mut steps = Vec::new();
         let (new, enlarged): (Vec<_>, Vec<_>) =
             design.enlargements().into_iter().partition(|(group, _)| group.owned == 0);
         for (action, mut edit) in structure.edits.iter().rev().cloned() {

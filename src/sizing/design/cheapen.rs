@@ -170,7 +170,8 @@ impl Search<'_, '_> {
     /// actions. A server saves only lines, and a trunk only channels. At best, the parts are then equal, and
     /// all but one of them have Erlang's figure together, or as many as are enough in `sized`.
     fn least_cost(&self, other: &Candidate, added: &[Action], sized: &Candidate) -> f64 {
-        let (least, prices) = (Candidate::new(&other.structure, 0), &self.prices);
+        let least = Candidate::new(&other.structure, 0);
+        let prices = &self.prices;
         let bought: Vec<_> =
             added.iter().filter_map(Action::new_part).map(|part| part.item).collect();
         let only_adds =
@@ -182,7 +183,8 @@ impl Search<'_, '_> {
         for (item, owner) in [(Item::Line, Item::Server), (Item::Channel, Item::Trunk)] {
             let [present, parts] =
                 [sized, other].map(|candidate| sizes_of(&candidate.scenario(), item));
-            let (total, mut saved) = (present.iter().sum::<u32>(), 0.0);
+            let total = present.iter().sum::<u32>();
+            let mut saved = 0.0;
             if parts.len() > 1 && (bought.contains(&owner) || bought.contains(&Item::Bridge)) {
                 let needed = self.erlang_size.min(total - present.iter().max().unwrap_or(&0));
                 saved = f64::from(total)

@@ -32,7 +32,8 @@ pub(super) fn orders(
     changed: &LoadedScenario,
     failed: &[Part],
 ) -> Vec<Vec<Action>> {
-    let (servers, trunks) = (servers(site), trunks(site, failed));
+    let servers = servers(site);
+    let trunks = trunks(site, failed);
     let buy = |part: &NewPart| {
         Action::NewPart(Box::new(NewPart { name: changed.unused_name(&part.name), ..part.clone() }))
     };
@@ -112,8 +113,8 @@ fn ends_on(scenario: &Scenario, index: usize, lan: LanId) -> bool {
 
 /// Returns whether the trunk with this `index` stands in `place`, or stands nowhere and has a server there.
 fn is_trunk_of(scenario: &Scenario, index: usize, place: &[String]) -> bool {
-    let (trunk, mut users) =
-        (Part::Trunk(index.into()), scenario.trunks[index].servers.iter().flatten());
+    let trunk = Part::Trunk(index.into());
+    let mut users = scenario.trunks[index].servers.iter().flatten();
     stands_in(scenario, trunk, place)
         || stands_in(scenario, trunk, &[])
             && users.any(|user| stands_in(scenario, Part::Server(user.id()), place))
@@ -214,7 +215,8 @@ fn unwired(scenario: &Scenario, item: Item, model: Part, domains: Vec<String>) -
 
 /// Returns a server for each place, LAN and set of trunks.
 fn servers(site: &LoadedScenario) -> Vec<NewPart> {
-    let (scenario, mut parts) = (&site.scenario, Vec::<NewPart>::new());
+    let scenario = &site.scenario;
+    let mut parts = Vec::<NewPart>::new();
     let all: Vec<_> = active_servers(scenario).into_iter().map(Part::Server).collect();
     for place in places(scenario, &all, &[]) {
         let mut models = active_servers(scenario);
@@ -268,10 +270,8 @@ fn server_like(site: &LoadedScenario, model: ServerId, lan: LanId, place: &[Stri
         place.iter().cloned().chain(of_lan).collect(),
     );
     part.lans.push(scenario.lans[lan.index()].name.clone());
-    let (home, is_elsewhere) = (
-        domains_of(scenario, Part::Server(model)),
-        !stands_in(scenario, Part::Server(model), place),
-    );
+    let home = domains_of(scenario, Part::Server(model));
+    let is_elsewhere = !stands_in(scenario, Part::Server(model), place);
     // A server that stands in the place already, even as a standby, shows which trunks reach it.
     let mut all = (0..scenario.servers.len()).map(ServerId::from);
     let neighbour =
@@ -297,7 +297,8 @@ fn server_like(site: &LoadedScenario, model: ServerId, lan: LanId, place: &[Stri
 /// Returns the trunks for each place: one like each that has `failed` there, or else like the nearest. If
 /// its model has a LAN, there is one for each LAN of the place.
 fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
-    let (scenario, mut parts) = (&site.scenario, Vec::new());
+    let scenario = &site.scenario;
+    let mut parts = Vec::new();
     let all: Vec<_> = (0..scenario.trunks.len()).map(|index| Part::Trunk(index.into())).collect();
     for place in places(scenario, &all, failed) {
         // Only a copy of the failed trunk is sure to reach the servers of its numbers.
@@ -314,7 +315,8 @@ fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
         }
         for model in models {
             let part = unwired(scenario, Item::Trunk, all[model], place.clone());
-            let (usual, mut lans) = (scenario.place_of(&part.model), lans_by_use(scenario));
+            let usual = scenario.place_of(&part.model);
+            let mut lans = lans_by_use(scenario);
             if usual.is_empty() {
                 parts.push(part);
                 continue;
@@ -335,9 +337,11 @@ fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
 
 /// Returns the bridges that lead around the `failed` bridges and LANs, in each place.
 fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
-    let (scenario, mut parts) = (&site.scenario, Vec::new());
+    let scenario = &site.scenario;
+    let mut parts = Vec::new();
     for &hop in failed {
-        let (mut models, mut ends) = (Vec::new(), Vec::new());
+        let mut models = Vec::new();
+        let mut ends = Vec::new();
         for (index, bridge) in scenario.bridges.iter().enumerate() {
             let mut lans: Vec<_> = bridge.joins.iter().map(|lan| Part::Lan(lan.id())).collect();
             if hop == Part::Bridge(index.into()) || lans.contains(&hop) {
@@ -412,7 +416,8 @@ pub(super) fn add(
 }
 
 fn add_server(site: &LoadedScenario, part: &mut NewPart) -> Option<Vec<String>> {
-    let (scenario, name) = (&site.scenario, &part.name);
+    let scenario = &site.scenario;
+    let name = &part.name;
     let model = server_id(scenario, &part.model)?;
     let mut set = vec![
         site.copy_option("servers", &part.model, name, &SERVER_ROLE),

@@ -32,7 +32,8 @@ pub(crate) struct RemedyList {
 impl RemedyList {
     /// Returns the remedies that can affect `failure`, and that `[design]` permits.
     pub(crate) fn of(&self, site: &LoadedScenario, failure: &Failure) -> Vec<Remedy> {
-        let (scenario, mut remedies) = (&site.scenario, Vec::new());
+        let scenario = &site.scenario;
+        let mut remedies = Vec::new();
         let stops_server =
             failure.parts.iter().any(|part| matches!(part, Part::Server(_) | Part::Modem(_)));
         let failover = Vec::from_iter(stops_server.then_some(Action::Failover));
@@ -104,10 +105,12 @@ impl RemedyList {
         main: &[Action],
         support: &[Action],
     ) -> Option<Remedy> {
-        let (mut all, mut known) = ([main, support].concat(), self.edits.borrow_mut());
+        let mut all = [main, support].concat();
+        let mut known = self.edits.borrow_mut();
         all.stable_sort();
         let edits = known.entry(all.clone()).or_insert_with(|| actions::apply(site, &all).1);
-        let (mut own, mut further) = (Vec::new(), Vec::new());
+        let mut own = Vec::new();
+        let mut further = Vec::new();
         for (action, edit) in &*edits {
             if let Action::Reserve(item, _) = action
                 && edit.set.iter().any(|option| !option.contains(".incoming-only="))
@@ -170,8 +173,8 @@ fn label(action: &Action, scenario: &Scenario) -> Option<String> {
 fn can_help(setting: &Action, scenario: &Scenario, failure: &Failure) -> bool {
     let parts = || failure.parts.iter().copied();
     let is_down = |name: &String| parts().any(|part| part.owner(scenario) == name);
-    let (hits_server, hits_network) =
-        (parts().any(|part| part.server().is_some()), parts().any(Part::is_network));
+    let hits_server = parts().any(|part| part.server().is_some());
+    let hits_network = parts().any(Part::is_network);
     match setting {
         Action::Failover | Action::Delay(Delay::ClientFailover, _) => {
             hits_server || hits_network || scenario.has_service_check()
@@ -205,10 +208,11 @@ pub(super) fn purchases(site: &LoadedScenario, failure: &Failure) -> Vec<Vec<Act
         Part::Trunk(_) => item == Item::Trunk,
         _ => item == Item::Bridge && part.is_network(),
     };
-    let (home, mut ranked) =
-        (new_parts::place_of(scenario, first.server().map_or(first, Part::Server)), Vec::new());
+    let home = new_parts::place_of(scenario, first.server().map_or(first, Part::Server));
+    let mut ranked = Vec::new();
     for order in new_parts::orders(site, site, &failure.parts) {
-        let (mut is_suitable, mut distance) = (true, 0);
+        let mut is_suitable = true;
+        let mut distance = 0;
         for new in order.iter().filter_map(Action::new_part) {
             is_suitable &= failure.parts.iter().any(|part| is_replaced(part, new.item))
                 && !new.domains.iter().chain(&new.lans).any(|name| down.contains(name));
@@ -253,10 +257,11 @@ fn more_capacity(site: &LoadedScenario, failure: &Failure, item: Item) -> Option
     }
     let extra = lost.iter().map(|(.., size)| size).sum::<u32>().div_ceil(growing.len() as u32);
     growing.extend(lost.iter().filter(|_| item == Item::Line && !failure.identical.is_empty()));
-    let (mut by_size, mut is_even) = (CompactMap::<u32, Vec<String>>::new(), true);
+    let mut by_size = CompactMap::<u32, Vec<String>>::new();
+    let mut is_even = true;
     for (part, _, size) in growing {
-        let (name, listed) =
-            (part.owner(scenario), site.listed_sizes(part.owner(scenario)).unwrap_or_default());
+        let name = part.owner(scenario);
+        let listed = site.listed_sizes(part.owner(scenario)).unwrap_or_default();
         let larger = next_size(listed, size + extra);
         if larger <= size || !site.permits(&size_path(item, name)) {
             return None;

@@ -241,8 +241,8 @@ impl Search<'_, '_> {
             .iter()
             .cloned()
             .partition(|action| matches!(action, Action::Reserve(..)));
-        let (mut alternatives, mut changed) =
-            (reservations::alternatives(&structure.loaded.scenario), Vec::new());
+        let mut alternatives = reservations::alternatives(&structure.loaded.scenario);
+        let mut changed = Vec::new();
         // The largest size that can be bought may have no room for a full reservation.
         if present.is_empty() && self.site.loaded.scenario.design.sizes.is_some() {
             present = alternatives.last().cloned().unwrap_or_default();

@@ -44,7 +44,8 @@ impl Search<'_, '_> {
         groups: &[SizeGroup],
         sized: &Candidate,
     ) -> Result<Option<Candidate>, SearchError> {
-        let (mut smaller, budget) = (best.clone(), (1.0 - MIN_SAVING) * best.cost(&self.prices));
+        let mut smaller = best.clone();
+        let budget = (1.0 - MIN_SAVING) * best.cost(&self.prices);
         while smaller.cost(&self.prices) >= budget {
             let size = smaller.size_of(shrunk);
             if size <= shrunk.least {

@@ -21,7 +21,8 @@ pub(super) fn lines_for_callers(scenario: &Scenario) -> Option<u32> {
     let mut periods =
         Vec::from_iter(scenario.has_random_surges().then(|| scenario.measured_window()));
     for (source, burst) in Peaks::of(scenario).largest_bursts() {
-        let (from, lifetime) = (burst.window.from, scenario.traffic[source].longest_lifetime());
+        let from = burst.window.from;
+        let lifetime = scenario.traffic[source].longest_lifetime();
         periods.extend(lifetime.map(|lifetime| Window { from, until: from + lifetime }));
     }
     for outage in scenario.scheduled_outages() {
@@ -113,11 +114,14 @@ pub(super) fn reserve(
     count: u32,
     earlier: &[(Action, Edit)],
 ) -> Option<Edit> {
-    let (scenario, mut parts, mut growth) = (&site.scenario, Vec::new(), Vec::new());
+    let scenario = &site.scenario;
+    let mut parts = Vec::new();
+    let mut growth = Vec::new();
     let section = if item == Item::Line { "servers" } else { "trunks" };
     let option = |table: &str| format!("{section}.{table}.incoming-only={count}");
     for (part, _, size) in sized_parts(scenario).filter(|&(_, own, _)| own == item) {
-        let (name, [incoming, outgoing]) = (part.owner(scenario), reserved(scenario, part));
+        let name = part.owner(scenario);
+        let [incoming, outgoing] = reserved(scenario, part);
         let lacks_numbers = matches!(part, Part::Trunk(trunk) if scenario.numbers_of_trunk(trunk).is_some_and(<[_]>::is_empty));
         let is_chosen = chosen.is_none_or(|names| names.iter().any(|other| other == name));
         if !is_chosen

@@ -31,7 +31,8 @@ pub(super) fn peak_erlangs(
 ) -> f64 {
     const SLICE: Span = Span::from_secs(600);
     const SLICES_PER_DAY: u64 = 144;
-    let (mut sources, mut peak) = (CallSource::all(scenario), 0.0_f64);
+    let mut sources = CallSource::all(scenario);
+    let mut peak = 0.0_f64;
     sources.retain(|source| direction.is_none_or(|wanted| wanted == source.direction));
     let turnaround = scenario.behaviour_of(0_usize.into()).busy_turnaround(true).as_secs_f64();
     for period in periods {
@@ -39,7 +40,8 @@ pub(super) fn peak_erlangs(
             .map(|index| period.from + SLICE * index)
             .filter(|from| period.contains(*from))
         {
-            let (until, mut erlangs) = (from + SLICE, 0.0);
+            let until = from + SLICE;
+            let mut erlangs = 0.0;
             for source in &sources {
                 let deadline =
                     source.traffic.deadline.filter(|_| source.direction == Direction::Outgoing);

@@ -63,7 +63,8 @@ impl Analysis {
         request: &FailoverRequest,
         file: &'a ComparedFile,
     ) -> Result<(FailureQuery<'a>, FailoverDesign<'a>), AnalysisError> {
-        let (monitor, count) = (&self.store.monitor, request.first_replications());
+        let monitor = &self.store.monitor;
+        let count = request.first_replications();
         let options = options_for(&request.options, file, &self.files)?;
         let loaded = file.loaded.file().load(options.set.clone())?;
         let mut query = options.query(file.loaded.file(), &loaded)?;

@@ -328,7 +328,8 @@ impl<'a> FailoverDesign<'a> {
 
     /// Returns the load balancers that are not tried alone, although the file does not call them redundant.
     pub(super) fn untried_balancers(&self) -> Vec<String> {
-        let (scenario, declared) = (self.baseline(), self.assumed_redundant());
+        let scenario = self.baseline();
+        let declared = self.assumed_redundant();
         let names = scenario.load_balancers.iter().map(|group| group.name.clone());
         names
             .filter(|name| {
@@ -391,7 +392,8 @@ impl<'a> FailoverDesign<'a> {
         let (case, is_auxiliary) = self.case_of(number);
         let is_pilot = is_auxiliary && replication <= PILOT_RUNS;
         let seed = replication + if is_pilot { FIRST_PILOT_SEED } else { 0 };
-        let (measurement, unfailed) = (self.measurement(case), self.cases[case].baseline);
+        let measurement = self.measurement(case);
+        let unfailed = self.cases[case].baseline;
         let mut runs = Replication {
             measurement,
             normal_probes: &self.criteria(unfailed).probes,
@@ -516,8 +518,8 @@ impl FailureQuery<'_> {
         outages: &[Window],
         failures: &[Failure],
     ) -> Vec<Measurement> {
-        let (mut measurements, in_failure) =
-            (Vec::new(), self.targets.for_times(scenario, outages));
+        let mut measurements = Vec::new();
+        let in_failure = self.targets.for_times(scenario, outages);
         for (time, &outage) in outages.iter().enumerate() {
             let mut measurement = Measurement::new(scenario, &in_failure, outage, failures);
             let targets = Targets {

@@ -37,7 +37,8 @@ impl HarmTally {
 
     /// Adds the lost faxes that only the `end` of the run has settled, since their clients keep asking.
     pub(super) const fn include_losses(&mut self, end: &Self) {
-        let ([missed, _, lost, ..], [all_missed, _, all_lost, ..]) = (&mut self.counts, end.counts);
+        let [missed, _, lost, ..] = &mut self.counts;
+        let [all_missed, _, all_lost, ..] = end.counts;
         (*missed, *lost) = (all_missed, all_lost);
     }
 }
@@ -69,7 +70,8 @@ impl Observer for &RefCell<HarmTally> {
         let mut tally = self.borrow_mut();
         let harm =
             classify_harm(job, breakdown, tally.late_limits.of(job.flow)).map(|(kind, _)| kind);
-        let (outage, end) = (tally.outage, tally.backlog.window.until);
+        let outage = tally.outage;
+        let end = tally.backlog.window.until;
         let [missed, late, lost, _, unfinished, unreadable, through @ .., _] = &mut tally.counts;
         *missed +=
             u32::from(matches!(harm, Some(HarmKind::Rejected | HarmKind::Failed | HarmKind::Lost)));

@@ -254,8 +254,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             let runs =
                 self.fetch(design.auxiliary_of(case), 1..=PILOT_RUNS, design.columns(case))?;
             let runs: Vec<_> = runs.into_iter().map(|run| run.value).collect();
-            let (criteria, harm) =
-                (design.criteria(case), design.measurement(case).mean_harm(&runs));
+            let criteria = design.criteria(case);
+            let harm = design.measurement(case).mean_harm(&runs);
             let scenario = design.scenario(case).expect("only valid cases are run");
             let results = Evaluator::measure(criteria, &scenario, runs);
             pilots.push(Pilot { results, loads: criteria.loads_with_lead_in.clone(), harm });
@@ -307,8 +307,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         baseline: Option<usize>,
         known: &[TargetResult],
     ) -> Result<Impact, E> {
-        let (runs, baseline) =
-            (self.runs_of(case)?, baseline.map(|it| self.runs_of(it)).transpose()?);
+        let runs = self.runs_of(case)?;
+        let baseline = baseline.map(|it| self.runs_of(it)).transpose()?;
         let scenario = self.design.scenario(case).expect("only valid cases are run");
         let targets = self.judge_case(case, &scenario, Some(known))?;
         let mut impact =
@@ -332,9 +332,12 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         baseline: Option<&Cases>,
     ) -> Result<(usize, Impact), E> {
         let choice = self.choose_times([cases, baseline.unwrap_or(cases)])?;
-        let (mut impacts, mut times, mut results) = (Vec::new(), Vec::new(), Vec::new());
+        let mut impacts = Vec::new();
+        let mut times = Vec::new();
+        let mut results = Vec::new();
         // A miss that is plain at one time would take many runs to prove at a quiet one.
-        let (design, mut known) = (self.design, Vec::new());
+        let design = self.design;
+        let mut known = Vec::new();
         for &time in choice.first.iter().filter(|_| design.has_pilots) {
             let scenario = design.scenario(cases[time]).expect("only valid cases are run");
             keep_worse_results(&mut known, self.judge_case(cases[time], &scenario, None)?);
@@ -372,11 +375,10 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         position: usize,
         earlier: &[FailureFinding],
     ) -> Result<FailureFinding, E> {
-        let (design, (index, failed)) = (self.design, &cases.failures[position]);
-        let (failure, scenario) = (
-            &design.failures[*index],
-            design.scenario(cases.baseline[0]).expect("it was validated"),
-        );
+        let design = self.design;
+        let (index, failed) = &cases.failures[position];
+        let failure = &design.failures[*index];
+        let scenario = design.scenario(cases.baseline[0]).expect("it was validated");
         let lookalike = match cases.lookalike_of(position) {
             Some(first) if first < earlier.len() => Some(earlier[first].clone()),
             Some(first) => Some(self.finding(cases, first, &[])?),
@@ -410,7 +412,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
     }
 
     pub(crate) fn policy_findings(&mut self, cases: &PolicyCases) -> Result<PolicyFindings, E> {
-        let (design, mut failures) = (self.design, Vec::new());
+        let design = self.design;
+        let mut failures = Vec::new();
         for position in 0..cases.failures.len() {
             failures.push(self.finding(cases, position, &failures)?);
         }
@@ -432,8 +435,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         scenario: &Scenario,
         other_times: Option<&[TargetResult]>,
     ) -> Result<Vec<TargetResult>, E> {
-        let (criteria, first_column) =
-            (self.design.criteria(case), self.design.columns(case).start);
+        let criteria = self.design.criteria(case);
+        let first_column = self.design.columns(case).start;
         let count = self.replications;
         let judge = Judge::new(self.limit, criteria.checks.len());
         let mut source = |_: &str, runs: &[CaseRun]| {

@@ -120,7 +120,8 @@ pub(super) fn merge_identical(
     scenarios: &[LoadedScenario],
 ) -> Vec<Failure> {
     let graphs: Vec<_> = scenarios.iter().map(|it| (NetworkGraph::new(it), &it.scenario)).collect();
-    let (mut distinct, mut indices) = (Vec::<Failure>::new(), CompactMap::new());
+    let mut distinct = Vec::<Failure>::new();
+    let mut indices = CompactMap::new();
     for failure in failures {
         let describe = |(graph, scenario): &(NetworkGraph, &Scenario)| {
             graph.describe_failure(&failure.parts, scenario)
@@ -138,8 +139,9 @@ pub(super) fn merge_identical(
 /// Returns the position of the first of `failures` that looks like each, if that is an earlier one.
 /// Lookalikes differ only in their turns at a load balancer that spreads calls evenly.
 pub(super) fn first_lookalikes(failures: &[&Failure], site: &LoadedScenario) -> Vec<Option<usize>> {
-    let (graph, mut positions, mut firsts) =
-        (NetworkGraph::of_lookalikes(site), CompactMap::new(), Vec::new());
+    let graph = NetworkGraph::of_lookalikes(site);
+    let mut positions = CompactMap::new();
+    let mut firsts = Vec::new();
     for (position, failure) in failures.iter().enumerate() {
         let description = graph.describe_failure(&failure.parts, &site.scenario);
         let first = *positions.entry((failure.kind, description)).or_insert(position);

@@ -70,15 +70,15 @@ impl Replication<'_> {
         mut tally: &RefCell<HarmTally>,
         checkpoints: Checkpoints<'_>,
     ) -> Result<RunValues, RunStopped> {
-        let (probes, progress) =
-            ((probes, Some(self.measurement.outage)), &mut |_| (self.should_continue)());
+        let probes = (probes, Some(self.measurement.outage));
+        let progress = &mut |_| (self.should_continue)();
         simulation::measure_with_checkpoints(scenario, probes, &mut tally, checkpoints, progress)
     }
 
     /// Returns the last instant before the first window, if there is one, and the checkpoints after the last.
     fn checkpoint_times(&self, scenario: &Scenario) -> Vec<Time> {
-        let (Measurement { criteria, outage, .. }, judged) =
-            (self.measurement, self.measurement.judged_period());
+        let Measurement { criteria, outage, .. } = self.measurement;
+        let judged = self.measurement.judged_period();
         // The number of events is the only metric that covers the whole run, whatever its window.
         if !scenario.has_separable_faxes()
             || criteria.probes.iter().any(|probe| probe.metric == "events")
@@ -115,10 +115,12 @@ impl Replication<'_> {
 
     /// Runs `scenario` in full.
     pub(super) fn run_baseline(&mut self, scenario: &Scenario) -> Result<Baseline, RunStopped> {
-        let (scenario, outage) = (self.prepare(scenario), self.measurement.outage);
-        let (times, tally) =
-            (self.checkpoint_times(&scenario), RefCell::new(HarmTally::new(&scenario, outage)));
-        let (mut before, mut after) = (None, Vec::<Checkpoint>::new());
+        let scenario = self.prepare(scenario);
+        let outage = self.measurement.outage;
+        let times = self.checkpoint_times(&scenario);
+        let tally = RefCell::new(HarmTally::new(&scenario, outage));
+        let mut before = None;
+        let mut after = Vec::<Checkpoint>::new();
         let mut visit = |time: Time, state: Option<StateSummary>| {
             let mut tally = tally.borrow_mut();
             if time < outage.from {
@@ -179,8 +181,9 @@ impl Replication<'_> {
         let states = states.unwrap_or_default();
         let from = states.iter().map(|state| state.oldest_arrival.earlier_by(LEAD_IN)).min();
         let Some(from) = from.filter(|&from| from > Time::ZERO) else { return Ok(Time::ZERO) };
-        let (mut excerpt, times, mut work) =
-            (starting_at(self.prepare(scenario), from), self.checkpoint_times(scenario), 0);
+        let mut excerpt = starting_at(self.prepare(scenario), from);
+        let times = self.checkpoint_times(scenario);
+        let mut work = 0;
         let tally = RefCell::new(HarmTally::new(scenario, self.measurement.outage));
         let mut visit = |_, state: Option<StateSummary>| {
             work += state.map_or(0, |state| state.faxes);
@@ -204,12 +207,10 @@ impl Replication<'_> {
         scenario: &Scenario,
         from: Time,
     ) -> Result<RunValues, RunStopped> {
-        let (scenario, until) =
-            (starting_at(self.prepare(scenario), from), self.measurement.judged_period().until);
-        let (times, tally) = (
-            self.checkpoint_times(&scenario),
-            RefCell::new(HarmTally::new(&scenario, self.measurement.outage)),
-        );
+        let scenario = starting_at(self.prepare(scenario), from);
+        let until = self.measurement.judged_period().until;
+        let times = self.checkpoint_times(&scenario);
+        let tally = RefCell::new(HarmTally::new(&scenario, self.measurement.outage));
         let mut visit = |_, state: Option<StateSummary>| match state {
             Some(state) if state.oldest_arrival > until => ControlFlow::Break(()),
             _ => ControlFlow::Continue(()),
@@ -224,9 +225,10 @@ impl Replication<'_> {
         scenario: &Scenario,
         baseline: &Baseline,
     ) -> Result<Option<RunValues>, RunStopped> {
-        let (outage, judged) = (self.measurement.outage, self.measurement.judged_period());
-        let (times, tally) =
-            (self.checkpoint_times(scenario), RefCell::new(HarmTally::new(scenario, outage)));
+        let outage = self.measurement.outage;
+        let judged = self.measurement.judged_period();
+        let times = self.checkpoint_times(scenario);
+        let tally = RefCell::new(HarmTally::new(scenario, outage));
         let mut rejoined = None;
         let mut visit = |time: Time, state: Option<StateSummary>| {
             if time < outage.from {
@@ -330,8 +332,8 @@ mod tests {
     ];
 
     fn generate_site(random: &mut ChaCha8Rng) -> String {
-        let (policy, feature) =
-            (POLICIES.choose(random).unwrap(), FEATURES.choose(random).unwrap());
+        let policy = POLICIES.choose(random).unwrap();
+        let feature = FEATURES.choose(random).unwrap();
         let [rate, lines, channels] = [5..90, 1..6, 3..12].map(|range| random.random_range(range));
         let disk = ["1 GiB", "1 GiB", "1 MiB"].choose(random).unwrap();
         let batch = [1, 15].choose(random).unwrap();
@@ -370,20 +372,19 @@ mod tests {
         let mut savings = [0; 2];
         for seed in seeds {
             let random = &mut ChaCha8Rng::seed_from_u64(seed.into());
-            let (text, part) = (generate_site(random), PARTS.choose(random).unwrap());
+            let text = generate_site(random);
+            let part = PARTS.choose(random).unwrap();
             let loaded = parse("site", &text, &Overrides::default()).unwrap();
-            let (at, duration) =
-                (random.random_range(3_600..20_000), random.random_range(1..4_000));
-            let (at, duration) =
-                (Time::ZERO + Span::from_secs(at), Some(Span::from_secs(duration)));
+            let at = random.random_range(3_600..20_000);
+            let duration = random.random_range(1..4_000);
+            let at = Time::ZERO + Span::from_secs(at);
+            let duration = Some(Span::from_secs(duration));
             let outage =
                 Outage::new(&loaded.scenario, loaded.parts_named(part).unwrap(), at, duration);
             let mut failed = loaded.scenario.clone();
             outage.add_to(&mut failed);
-            let (window, targets) = (
-                failed.outage_window(at, duration),
-                Requirements::default().targets(&loaded).unwrap(),
-            );
+            let window = failed.outage_window(at, duration);
+            let targets = Requirements::default().targets(&loaded).unwrap();
             let measurement = Measurement::new(&loaded.scenario, &targets, window.unwrap(), &[]);
             let mut runs = Replication {
                 measurement: &measurement,
@@ -391,8 +392,10 @@ mod tests {
                 seed,
                 should_continue: &mut || true,
             };
-            let (mut baselines, mut full, mut spliced, mut short) =
-                (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+            let mut baselines = Vec::new();
+            let mut full = Vec::new();
+            let mut spliced = Vec::new();
+            let mut short = Vec::new();
             let count = quick_or_full(4, 20);
             for seed in 1..=count {
                 runs.seed = seed;

@@ -107,7 +107,8 @@ impl TargetLabels {
                 Some(Direction::Incoming) => "incoming faxes",
                 _ => "faxes",
             };
-            let (threshold, span) = (format_percent(limit), spell_out_span(span));
+            let threshold = format_percent(limit);
+            let span = spell_out_span(span);
             return Self {
                 heading: format!("{} delivered within {span}", capitalise(subject)),
                 short_label: format!("of {subject} within {span}"),

@@ -107,7 +107,8 @@ impl<'a> FailoverComparison<'a> {
         alternatives: Vec<FailoverAlternative<'a>>,
         file_changes: &'a [FileChanges],
     ) -> Self {
-        let (policies, mut pairs) = (alternatives[0].findings.policies.len(), Vec::new());
+        let policies = alternatives[0].findings.policies.len();
+        let mut pairs = Vec::new();
         for (index, own) in alternatives.iter().enumerate().skip(1) {
             let files = (index / policies).checked_sub(1).map(|file| &file_changes[file]);
             let baseline = if files.is_some() { index % policies } else { 0 };

@@ -315,10 +315,12 @@ pub(crate) struct PairComparison<'a> {
 impl<'a> PairComparison<'a> {
     /// Each design may be worst at another time, so a failure is compared at each time.
     pub(super) fn new(pair: [&FailoverAlternative<'a>; 2], files: Option<&'a FileChanges>) -> Self {
-        let (findings, designs) = (pair.map(|side| side.findings), pair.map(|side| side.design));
+        let findings = pair.map(|side| side.findings);
+        let designs = pair.map(|side| side.design);
         let names = pair.map(|side| side.name.clone());
         let mut comparison = Self { names, files, findings, designs, failures: Vec::new() };
-        let (mut rows, times) = (Vec::new(), &findings[0].outages);
+        let mut rows = Vec::new();
+        let times = &findings[0].outages;
         for (names, impacts) in match_failures(&designs) {
             rows.push((names, [impacts[0], impacts[1]]));
         }
@@ -329,7 +331,8 @@ impl<'a> PairComparison<'a> {
         {
             rows.push((Vec::new(), [Some(&before.impact), Some(&after.impact)]));
         }
-        let (family_size, ignored) = (rows.len() * times.len(), comparison.redefined_respects());
+        let family_size = rows.len() * times.len();
+        let ignored = comparison.redefined_respects();
         for (index, (names, impacts)) in rows.into_iter().enumerate() {
             let mut by_time = vec![(None, impacts)];
             if let [Some(before), Some(after)] = impacts

@@ -152,8 +152,8 @@ impl Site {
         };
         self.add_capacity_control(scenario, first, axis);
         for (index, trunk) in scenario.trunks.iter().enumerate() {
-            let (resource, option) =
-                (SizedResource::Channels(index), format!("{}.channels=", trunk.name));
+            let resource = SizedResource::Channels(index);
+            let option = format!("{}.channels=", trunk.name);
             let has_control = self.resources.contains(&resource)
                 || self.input.vary.iter().any(|axis| axis.starts_with(&option));
             if scenario.trunks.len() > 1 && !has_control {
@@ -230,7 +230,8 @@ impl Site {
 
     /// Adds the outage of each server and trunk, at the times that `faxsim plan` tries.
     fn add_outage_control(&mut self, loaded: &LoadedScenario) {
-        let (scenario, duration) = (&loaded.scenario, Some(OUTAGE_DURATION));
+        let scenario = &loaded.scenario;
+        let duration = Some(OUTAGE_DURATION);
         let measured = WorkPeaks::of(scenario).and_then(|peaks| peaks.simulate(&mut || true).ok());
         self.work_peaks = WorkPeaks::times(&measured.unwrap_or_default());
         let requirements = Requirements {
@@ -335,7 +336,8 @@ impl Site {
         choices: &[usize],
         has_outage: bool,
     ) -> Result<LoadedScenario, String> {
-        let (mut text, mut overrides) = (self.input.text.clone(), Vec::new());
+        let mut text = self.input.text.clone();
+        let mut overrides = Vec::new();
         for ((control, changes), &choice) in self.controls.iter().zip(&self.changes).zip(choices) {
             match changes.get(choice) {
                 Some(_) if choice == control.initial => {}
@@ -401,8 +403,8 @@ impl Site {
         let capacities = &self.controls[slider].values;
         let capacities: Vec<_> =
             capacities.iter().filter_map(|capacity| capacity.parse().ok()).collect();
-        let (step, last_index) =
-            (capacities.len().div_ceil(CURVE_POINTS).max(1), capacities.len().saturating_sub(1));
+        let step = capacities.len().div_ceil(CURVE_POINTS).max(1);
+        let last_index = capacities.len().saturating_sub(1);
         let is_plotted = |index: &usize| (last_index - index).is_multiple_of(step) || *index == 0;
         (0..capacities.len()).filter(is_plotted).map(|index| capacities[index]).collect()
     }

@@ -133,11 +133,12 @@ impl FateTracker {
                 *expected_counts.entry(departure_key(departure)).or_default() += 1;
             }
         }
-        let (arrived, lost) = (MessageFate::Arrived(self.step), MessageFate::Lost(self.step));
+        let arrived = MessageFate::Arrived(self.step);
+        let lost = MessageFate::Lost(self.step);
         for (key, expected_count) in expected_counts {
             let is_match = |it: &Departure| departure_key(it) == key;
-            let (remaining, was_consumed) =
-                (counts_after.get(&key).copied().unwrap_or(0), self.consumed == Some(key));
+            let remaining = counts_after.get(&key).copied().unwrap_or(0);
+            let was_consumed = self.consumed == Some(key);
             // Messages that left the queue without being consumed by this action were lost.
             for _ in 0..expected_count.saturating_sub(remaining + usize::from(was_consumed)) {
                 self.resolve_first(lost, is_match);

@@ -103,7 +103,8 @@ impl<'s> ReplayRecorder<'s> {
 
     /// Returns all entries, with each message's fate filled in.
     pub(crate) fn into_entries(self) -> Vec<ReplayEntry<'s>> {
-        let (mut entries, mut fates) = (self.entries, self.fates.into_fates().into_iter());
+        let mut entries = self.entries;
+        let mut fates = self.fates.into_fates().into_iter();
         for ReplayEntry { kind, .. } in &mut entries {
             if let EntryKind::Message(_, fate) = kind {
                 *fate = fates.next().expect("a fate for each message");
@@ -265,7 +266,8 @@ impl<'s> ReplayRecorder<'s> {
     }
 
     fn add_custom_arrival(&mut self, world: &World, envelope: &Envelope) {
-        let (from, to) = (self.node_name(envelope.from), self.node_name(envelope.to));
+        let from = self.node_name(envelope.from);
+        let to = self.node_name(envelope.to);
         if let (Node::Server(receiver), Payload::Message(message)) = (envelope.to, envelope.parcel)
             && world.sites()[receiver.index()].is_up()
             && let Some(line) = Sentence::custom_arrival(from, to, &message)
@@ -276,7 +278,8 @@ impl<'s> ReplayRecorder<'s> {
 
     /// Records the loss or duplication of `envelope`.
     fn add_message_fault(&mut self, envelope: &Envelope, fault: MessageFault) {
-        let (from, to) = (self.node_name(envelope.from), self.node_name(envelope.to));
+        let from = self.node_name(envelope.from);
+        let to = self.node_name(envelope.to);
         match envelope.parcel {
             Payload::Message(message) => {
                 let sentence = Sentence::message_fault(from, to, &message, fault);
@@ -293,7 +296,8 @@ impl<'s> ReplayRecorder<'s> {
     }
 
     fn add_timeout(&mut self, id: ServerId, timer: Timer) {
-        let (server, node) = (self.server_name(id), Node::Server(id));
+        let server = self.server_name(id);
+        let node = Node::Server(id);
         match timer {
             Timer::Silence(peer) => {
                 self.add_network_event(node, NetworkEvent::Silence(server, self.server_name(peer)));
@@ -359,7 +363,8 @@ impl<'s> ReplayRecorder<'s> {
     fn record_changes(&mut self, world: &World) {
         let before = std::mem::take(&mut self.before);
         for (index, job) in world.jobs().iter().enumerate() {
-            let (id, before) = (JobId::from(index + 1), before.jobs[index]);
+            let id = JobId::from(index + 1);
+            let before = before.jobs[index];
             match &job.journey {
                 JobProgress::Incoming { confirmed, call, .. } if *confirmed > before.confirmed => {
                     let server = call.map_or_else(|| job.home(), |call: IncomingCall| call.server);
@@ -412,7 +417,8 @@ impl<'s> ReplayRecorder<'s> {
         for (server, job) in std::mem::take(&mut self.dialled) {
             let site = &world.sites()[server.index()];
             if site.calls.contains_key(&job) && !site.held_calls.contains(&job) {
-                let (to, header) = (FacsimileId(0), Header::of_client(world.job(job).client));
+                let to = FacsimileId(0);
+                let header = Header::of_client(world.job(job).client);
                 let message = Message::CodedData { job, to, header };
                 self.add_message(Node::Server(server), FACSIMILE, Medium::Pstn, message);
             }
@@ -423,7 +429,8 @@ impl<'s> ReplayRecorder<'s> {
     /// may ask for the PSTN, but the transfer uses it only if both servers have a line.
     fn correct_transfer_media(&mut self, world: &World) {
         for transfer in world.transfers() {
-            let (from, to) = (Node::Server(transfer.tie.from), Node::Server(transfer.tie.to));
+            let from = Node::Server(transfer.tie.from);
+            let to = Node::Server(transfer.tie.to);
             let step_entries =
                 self.entries.iter_mut().rev().take_while(|entry| entry.step == self.step);
             for ReplayEntry { kind, .. } in step_entries {
@@ -461,7 +468,8 @@ impl ReplayObserver for ReplayRecorder<'_> {
                 whole: is_complete,
                 ..
             } => {
-                let (from, to) = (Node::Server(server), Node::Server(peer));
+                let from = Node::Server(server);
+                let to = Node::Server(peer);
                 self.fates.on_document_end(from, to, job, is_complete);
                 if !is_complete {
                     self.add_event(

@@ -78,7 +78,8 @@ impl StateGraph {
 
     /// Returns the index of the root from which `state` was reached, and the steps from that root.
     pub(super) fn path(&self, state: u32) -> (u32, Vec<u16>) {
-        let (mut current, mut steps) = (state, Vec::new());
+        let mut current = state;
+        let mut steps = Vec::new();
         loop {
             let step = self.steps[current as usize];
             match self.parents[current as usize] {
@@ -176,7 +177,8 @@ mod tests {
     fn final_state_is_reachable_through_back_edges() {
         let mut graph = StateGraph::default();
         let root = graph.add_root();
-        let [first, second] = [graph.add_child(root, 0), graph.add_child(root, 1)];
+        let first = graph.add_child(root, 0);
+        let second = graph.add_child(root, 1);
         graph.add_child(second, 0);
         for target in [Some(first), None, Some(root), Some(second)] {
             graph.expand_next();

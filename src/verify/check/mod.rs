@@ -226,7 +226,8 @@ fn search(
             || explored.violations.len() > violation_count;
         violation_count = explored.violations.len();
         let progress = || {
-            let (transitions, depth) = (explored.transitions, explored.depth());
+            let transitions = explored.transitions;
+            let depth = explored.depth();
             Progress { states, transitions, depth, broken: violation_count }
         };
         let limit = if violation_count == 0 { extent.until_violation } else { extent.afterwards };

@@ -199,16 +199,19 @@ impl<'a> Search<'a> {
         should_continue: &mut impl FnMut(&ExploredSpace) -> bool,
     ) {
         let Self { space, visited, explored, .. } = self;
-        let (system, visited) = (&space.system, &*visited);
+        let system = &space.system;
+        let visited = &*visited;
         let (batch_tx, batch_rx) = mpsc::channel();
         let (result_tx, result_rx) = mpsc::channel();
         let batch_rx = Mutex::new(batch_rx);
         thread::scope(|scope| {
             for _ in 0..threads {
-                let (batch_rx, result_tx) = (&batch_rx, result_tx.clone());
+                let batch_rx = &batch_rx;
+                let result_tx = result_tx.clone();
                 scope.spawn(move || run_worker(Worker::new(system, visited), batch_rx, &result_tx));
             }
-            let (mut sent_count, mut merged_count) = (0, 0);
+            let mut sent_count = 0;
+            let mut merged_count = 0;
             let mut out_of_order = BTreeMap::new();
             'all: loop {
                 while sent_count - merged_count < explored.max_unmerged_batches(threads)
@@ -415,8 +418,9 @@ struct Worker<'a> {
 
 impl<'a> Worker<'a> {
     fn new(system: &'a System, visited: &'a RwLock<VisitedTable>) -> Self {
-        let (interner, actions, new_in_batch) =
-            (StateInterner::default(), Vec::new(), HashSet::new());
+        let interner = StateInterner::default();
+        let actions = Vec::new();
+        let new_in_batch = HashSet::new();
         Self { system, visited, interner, actions, new_in_batch, own_marks: OwnMarks::default() }
     }
 
@@ -436,7 +440,8 @@ impl<'a> Worker<'a> {
         interner.intern(&mut parent);
         let mut successors = Successors::default();
         let state = &parent.state;
-        let (mut step_index, known_marks) = (0, own_marks.len());
+        let mut step_index = 0;
+        let known_marks = own_marks.len();
         record_own_marks(own_marks, &state.world);
         system.steps_with_buffer(state, actions, &mut |Step { crash, action, then, .. }, next| {
             for action in [crash, Some(action), then].into_iter().flatten() {
@@ -483,8 +488,12 @@ mod tests {
             [built_in, wrap_as_registered(built_in)].map(|policy| {
                 // One server and one plain fax, a disk of two pages, at most one fault and no
                 // losses.
-                let (servers, faxes, services, room, faults, losses) =
-                    (1, 1, false, 2, quick_or_full(0, 1), 0);
+                let servers = 1;
+                let faxes = 1;
+                let services = false;
+                let room = 2;
+                let faults = quick_or_full(0, 1);
+                let losses = 0;
                 let reductions = Reductions::ALL;
                 let system =
                     System { policy, servers, faxes, services, room, faults, losses, reductions };
@@ -538,7 +547,11 @@ mod tests {
         for (copies, faults, losses, sample_interval) in [(1, 1, 2, 23), (2, 2, 0, 101)] {
             let settings = HardenedSettings { copies, ..HardenedSettings::default() };
             let policy = timeless(protocol::Policy::Hardened(settings).into());
-            let (reductions, services, room, servers, faxes) = (Reductions::ALL, false, 2, 2, 1);
+            let reductions = Reductions::ALL;
+            let services = false;
+            let room = 2;
+            let servers = 2;
+            let faxes = 1;
             let system =
                 System { policy, servers, faxes, services, room, faults, losses, reductions };
             let space = SearchSpace::new(system, ExtraFaults::default(), TimerOrder::Any);

@@ -33,7 +33,9 @@ impl SearchSpace {
     /// Returns the behaviours that have the servers and faxes of a log, and at most as many faults and
     /// losses as its header allows or its `lines` use.
     pub(crate) fn around_log(start: &LogStart, lines: &[ActionLine]) -> Self {
-        let (mut faults, mut losses, mut extra_faults) = (0, 0, ExtraFaults::default());
+        let mut faults = 0;
+        let mut losses = 0;
+        let mut extra_faults = ExtraFaults::default();
         for ActionLine { action, .. } in lines {
             let verb = action.split(' ').next().unwrap_or_default();
             match verb {
@@ -128,7 +130,9 @@ impl SearchSpace {
             return false;
         }
         let mut states = self.roots();
-        let (root_count, mut visited, mut first_results) = (states.len(), HashSet::new(), vec![]);
+        let root_count = states.len();
+        let mut visited = HashSet::new();
+        let mut first_results = vec![];
         while first_results.len() < AUDITED_STATES.min(states.len()) {
             let (fingerprints, successors) = self.expand(&states[first_results.len()]);
             for (&fingerprint, successor) in fingerprints.iter().zip(successors) {
@@ -145,7 +149,8 @@ impl SearchSpace {
 
     /// Returns the fingerprints of the successors of `state`, and those states.
     fn expand(&self, state: &State) -> (Vec<u64>, Vec<State>) {
-        let (mut fingerprints, mut successors) = (Vec::new(), Vec::new());
+        let mut fingerprints = Vec::new();
+        let mut successors = Vec::new();
         if invariants::check_safety(&state.world).is_ok() {
             self.system.steps(state, |_, next| {
                 let next = HashedState::new(next);

@@ -283,7 +283,8 @@ impl System {
 
     /// Returns the limits on each kind of loss and fault.
     pub(super) fn budget(&self) -> Budget {
-        let (faults, losses) = (self.faults.into(), self.losses.into());
+        let faults = self.faults.into();
+        let losses = self.losses.into();
         Budget {
             losses,
             doubles: losses,
@@ -302,7 +303,8 @@ impl System {
     }
 
     pub(super) fn initial_state(&self, world: World) -> State {
-        let (faults, losses) = (self.faults, self.losses);
+        let faults = self.faults;
+        let losses = self.losses;
         self.canonicalized(State { world, faults, losses })
     }
 
@@ -450,8 +452,8 @@ impl System {
         let mut any_has_effect = false;
         for envelope in world.effective_heartbeats() {
             if let Node::Server(from) = envelope.from {
-                let (action, then) =
-                    (Action::Elapse(from, Timer::Heartbeat), Action::Deliver(envelope));
+                let action = Action::Elapse(from, Timer::Heartbeat);
+                let then = Action::Deliver(envelope);
                 let mut has_effect = true;
                 let mut compare = |step, next: State| {
                     has_effect &= next != *state;

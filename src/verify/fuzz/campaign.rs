@@ -84,7 +84,8 @@ pub(crate) fn run_marked(
 ) -> Result<(CampaignResult, OwnMarks), ScenarioError> {
     let CampaignConfig { seed, runs, threads, only_first } = config;
     let is_program = network.scenario.configured_policy().program().is_some();
-    let (mut results, mut own_marks) = (CampaignResult::default(), OwnMarks::default());
+    let mut results = CampaignResult::default();
+    let mut own_marks = OwnMarks::default();
     while results.runs < runs && should_continue(&results) {
         let first_seed = seed + results.runs;
         let mut count =

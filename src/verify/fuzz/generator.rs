@@ -400,7 +400,8 @@ impl PlanGenerator<'_> {
 
     fn random_fax(&mut self, at_ms: u64) -> PlanAction {
         let Scenario { clients, facsimiles, documents, .. } = self.scenario;
-        let (clients, facsimiles) = (names(clients), names(facsimiles));
+        let clients = names(clients);
+        let facsimiles = names(facsimiles);
         let mut keys = Table::new();
         let mut put = |key: &str, value: Value| {
             keys.insert(key.to_owned(), value);
@@ -483,8 +484,8 @@ impl PlanGenerator<'_> {
         // of server `s1`.
         let server = self.rng.choose(&names(servers));
         let part = |name: &str| format!("{server}.{name}");
-        let (at, duration) =
-            (self.random_time_ms(), format_seconds(self.rng.log_uniform(0.1, 600.0)));
+        let at = self.random_time_ms();
+        let duration = format_seconds(self.rng.log_uniform(0.1, 600.0));
         let at = format_millis(at);
         let fault = |part: String| {
             PlanAction::new(

@@ -274,7 +274,8 @@ impl LivenessMonitor {
     /// Describes a job that has waited too long for a resource although a peer could have helped,
     /// if any.
     fn find_starved_job(&mut self, run: &ObservedRun<'_>, now: Time) -> Option<String> {
-        let (mut waiting, mut excused) = (Vec::new(), Vec::new());
+        let mut waiting = Vec::new();
+        let mut excused = Vec::new();
         for job in run.jobs() {
             let Some(wait) = starvation::Wait::of(run, job, now) else { continue };
             let helpers = wait.possible_helpers();
@@ -293,7 +294,8 @@ impl LivenessMonitor {
         }
         let (job, server, peer) =
             *track_conditions(&mut self.starving_since, waiting, now, STARVATION_GRACE).first()?;
-        let (server, peer) = (run.name_of(server), run.name_of(peer));
+        let server = run.name_of(server);
+        let peer = run.name_of(peer);
         Some(format!(
             "job {} waits at {server}, although {peer} had the capacity for it throughout",
             job.0

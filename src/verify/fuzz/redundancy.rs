@@ -151,7 +151,8 @@ impl Generator<'_> {
             self.scenario.servers.iter().map(|server| server.lan.to_string()).collect();
         lans.stable_sort();
         lans.dedup();
-        let (server, clients) = (self.rng.choose(self.primaries), names(&self.scenario.clients));
+        let server = self.rng.choose(self.primaries);
+        let clients = names(&self.scenario.clients);
         let mut actions = vec![
             PlanAction::set(
                 &["load-balancers", SBC, "servers"],

@@ -125,8 +125,9 @@ impl Checker<'_> {
     ) -> Result<(), Violation> {
         let last_due = run.jobs().map(|job| run.due_time(job.id)).fold(end, Time::max);
         let mut last_progress = last_due.max(trial::last_action_time(run.scenario()));
-        let (mut deadline, mut settling, mut unsettled) =
-            (last_progress, Settling::default(), None);
+        let mut deadline = last_progress;
+        let mut settling = Settling::default();
+        let mut unsettled = None;
         loop {
             deadline = deadline + trial::stall_timeout(run);
             while self.advance(run, monitor, deadline)? {

@@ -157,7 +157,8 @@ impl SituationGenerator<'_> {
             self.set(&["clients", &client, "read-after"], format_seconds(duration));
         }
         for _ in 0..self.rng.below(12) {
-            let (at, is_outgoing) = (self.time_before(duration), self.rng.bernoulli(0.7));
+            let at = self.time_before(duration);
+            let is_outgoing = self.rng.bernoulli(0.7);
             let fax = self.random_fax(at, is_outgoing);
             self.actions.push(fax);
         }
@@ -267,8 +268,8 @@ impl SituationGenerator<'_> {
             }
         }
         for _ in 0..self.rng.below(4) {
-            let (trunk, duration) =
-                (self.rng.choose(&self.trunks), self.rng.log_uniform(1.0, 900.0));
+            let trunk = self.rng.choose(&self.trunks);
+            let duration = self.rng.log_uniform(1.0, 900.0);
             let fault = self.fault(trunk, duration);
             self.actions.push(fault);
         }
@@ -279,8 +280,8 @@ impl SituationGenerator<'_> {
     fn add_shared_trunks(&mut self) {
         if self.trunks.is_empty() {
             for index in 0..2 + self.rng.below(2) {
-                let (name, channels) =
-                    (format!("{NAME_PREFIX}-trunk{index}"), 1 + self.rng.below(3));
+                let name = format!("{NAME_PREFIX}-trunk{index}");
+                let channels = 1 + self.rng.below(3);
                 self.set(&["trunks", &name, "channels"], channels);
                 self.trunks.push(name);
             }
@@ -298,7 +299,8 @@ impl SituationGenerator<'_> {
     /// Adds faxes that nearly fill the disks of some servers.
     fn add_large_faxes(&mut self) {
         const PAGE_KIB: u32 = 256;
-        let (page, document) = (format!("{NAME_PREFIX}-page"), format!("{NAME_PREFIX}-large"));
+        let page = format!("{NAME_PREFIX}-page");
+        let document = format!("{NAME_PREFIX}-large");
         for (encoding, kib) in [("raw", PAGE_KIB), ("mh", 40), ("mr", 30), ("mmr", 20)] {
             self.set(&["pages", &page, encoding], format!("{kib} KiB"));
         }
@@ -310,7 +312,8 @@ impl SituationGenerator<'_> {
             self.set(&["servers", &server, "low-water"], "10 KiB");
         }
         for _ in 0..=self.rng.below(4) {
-            let (at, is_outgoing) = (self.time_before(self.horizon), self.rng.bernoulli(0.8));
+            let at = self.time_before(self.horizon);
+            let is_outgoing = self.rng.bernoulli(0.8);
             let fax = with_key(self.random_fax(at, is_outgoing), "documents", document.clone());
             self.actions.push(fax);
         }
@@ -322,7 +325,8 @@ impl SituationGenerator<'_> {
     /// Adds line faults in which the lines hang instead of failing outright.
     fn add_hanging_line_faults(&mut self) {
         for _ in 0..=self.rng.below(3) {
-            let (server, duration) = (self.random_server(), self.rng.log_uniform(10.0, 1_800.0));
+            let server = self.random_server();
+            let duration = self.rng.log_uniform(10.0, 1_800.0);
             let mut fault = with_key(self.fault(format!("{server}.line"), duration), "hangs", true);
             if self.rng.bernoulli(0.3) {
                 let index = self.servers.iter().position(|name| *name == server);
@@ -336,11 +340,13 @@ impl SituationGenerator<'_> {
 
     /// Makes a server crash repeatedly, soon after each restart.
     fn add_crash_loop(&mut self) {
-        let (start, period) = (self.time_before(self.horizon), self.rng.log_uniform(12.0, 120.0));
+        let start = self.time_before(self.horizon);
+        let period = self.rng.log_uniform(12.0, 120.0);
         let crash_times = (0..10 + self.rng.below(30))
             .map(|index| format_seconds(start + period * f64::from(index)));
         let crash_times: Vec<_> = crash_times.collect();
-        let (server, duration) = (self.random_server(), self.rng.log_uniform(0.5, 10.0));
+        let server = self.random_server();
+        let duration = self.rng.log_uniform(0.5, 10.0);
         let fault = with_key(self.fault(server, duration), "at", crash_times);
         self.actions.push(fault);
     }
@@ -352,8 +358,8 @@ impl SituationGenerator<'_> {
             return;
         }
         for _ in 0..=self.rng.below(4) {
-            let (server, duration) =
-                (self.rng.choose(&self.servers), self.rng.log_uniform(0.5, 1_200.0));
+            let server = self.rng.choose(&self.servers);
+            let duration = self.rng.log_uniform(0.5, 1_200.0);
             let fault = with_key(self.fault(server, duration), "hangs", true);
             self.actions.push(fault);
         }
@@ -363,7 +369,8 @@ impl SituationGenerator<'_> {
     fn add_long_outages(&mut self) {
         let duration = self.rng.log_uniform(1.2 * HOUR, 5.0 * HOUR);
         for _ in 0..=self.rng.below(2) {
-            let (server, peer) = (self.random_server(), self.random_server());
+            let server = self.random_server();
+            let peer = self.random_server();
             let timing = [
                 ("at", format_seconds(self.time_before(self.horizon))),
                 ("for", format_seconds(duration)),
@@ -455,7 +462,8 @@ impl SituationGenerator<'_> {
         }
         self.actions.extend(protocol_setting(self.scenario, "copies", 2));
         self.actions.extend(protocol_setting(self.scenario, "accept-one-copy", true));
-        let (survivor, at) = (self.random_server(), format_seconds(self.time_before(self.horizon)));
+        let survivor = self.random_server();
+        let at = format_seconds(self.time_before(self.horizon));
         for server in self.servers.clone().into_iter().filter(|it| *it != survivor) {
             let duration = self.rng.log_uniform(30.0, 1_200.0);
             let fault = with_key(self.fault(server, duration), "at", at.clone());
@@ -465,11 +473,13 @@ impl SituationGenerator<'_> {
 
     /// Submits a batch of faxes, and crashes or pauses a server while they are queued.
     fn add_long_queue(&mut self) {
-        let (at, count) = (self.time_before(self.horizon), 10 + self.rng.below(30));
+        let at = self.time_before(self.horizon);
+        let count = 10 + self.rng.below(30);
         let fax = self.random_fax(at, true);
         self.actions.push(with_key(fax, "batch", count));
         for _ in 0..=self.rng.below(2) {
-            let (server, duration) = (self.random_server(), self.rng.log_uniform(5.0, 900.0));
+            let server = self.random_server();
+            let duration = self.rng.log_uniform(5.0, 900.0);
             let fault_at = format_seconds(at + self.time_before(f64::from(count) * 30.0));
             let fault = with_key(self.fault(server, duration), "at", fault_at);
             let pauses = self.rng.bernoulli(0.25);
@@ -479,7 +489,8 @@ impl SituationGenerator<'_> {
 
     /// Gives one server a very slow disk, which makes it slow to store second copies for its peers.
     fn add_slow_disk(&mut self) {
-        let (server, rate) = (self.random_server(), self.rng.log_uniform(5.0, 50.0).round());
+        let server = self.random_server();
+        let rate = self.rng.log_uniform(5.0, 50.0).round();
         self.set(&["servers", &server, "disk-rate"], format!("{rate} kbit/s"));
     }
 
@@ -514,8 +525,8 @@ impl SituationGenerator<'_> {
             self.set(&["servers", &server, "own-lines"], 1);
         }
         if self.rng.bernoulli(0.3) {
-            let (client, duration) =
-                (self.rng.choose(&names(&scenario.clients)), self.rng.log_uniform(60.0, 900.0));
+            let client = self.rng.choose(&names(&scenario.clients));
+            let duration = self.rng.log_uniform(60.0, 900.0);
             self.set(&["clients", &client, "search-every"], format_seconds(duration));
         }
     }

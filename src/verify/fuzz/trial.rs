@@ -217,7 +217,8 @@ fn run_to_quiescence(
 ) -> Result<(), Violation> {
     let last_action_at = last_action_time(scenario);
     let mut end = last_action_at.max(Time::ZERO + scenario.length.saturating_sub(STALL_TIMEOUT));
-    let (mut previously_unsettled, mut settling) = (None, Settling::default());
+    let mut previously_unsettled = None;
+    let mut settling = Settling::default();
     let mut waited = Span::ZERO;
     run.audit(&run.server_ids().collect::<Vec<_>>());
     loop {

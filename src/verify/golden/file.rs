@@ -136,7 +136,8 @@ impl Transcript {
             [DigestLevel::Timing, DigestLevel::Draws].map(|level| Digest::EMPTY.get(level));
         let [timing, draws] = [timing, draws].map(|digest| format!("{digest:x}"));
         let digests = [&*file.outcome, &*file.messages, &*timing, &*draws];
-        let (every, checkpoints) = (file.every.unwrap_or(1), file.checkpoints.unwrap_or_default());
+        let every = file.every.unwrap_or(1);
+        let checkpoints = file.checkpoints.unwrap_or_default();
         let parse_metric = |line: &str| {
             let (name, value) = line
                 .split_once(" = ")

@@ -137,7 +137,8 @@ pub(crate) struct RecordedRun {
 
 impl<'s> TranscriptRecorder<'s> {
     pub(crate) fn new(scenario: &'s Scenario, naming: MessageNaming) -> Self {
-        let (digest, checkpoints) = (Digest::default(), Checkpoints::default());
+        let digest = Digest::default();
+        let checkpoints = Checkpoints::default();
         Self { scenario, naming, digest, checkpoints, line_count: 0, lines: Vec::new() }
     }
 

@@ -96,7 +96,8 @@ pub(super) fn find_leak(world: &World, uses: &mut ExemptionUses) -> Option<Strin
     for (index, site) in world.sites().iter().enumerate().filter(|(_, site)| site.is_up()) {
         let view = site.logic().view();
         if let Some((requester, job, reserved)) = site.station.volatile.promises.all().next() {
-            let (pages, lines) = (reserved.room.get(), reserved.lines());
+            let pages = reserved.room.get();
+            let lines = reserved.lines();
             let description =
                 format!("{} and {}", format_count(pages, "page"), format_count(lines, "line"));
             return Some(format!(

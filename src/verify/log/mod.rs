@@ -117,7 +117,8 @@ pub(crate) fn format_log(
     actions: impl IntoIterator<Item = ChosenAction>,
 ) -> String {
     let mut replayer = Replayer::new(start);
-    let (mut text, mut now) = (start.to_string(), Span::ZERO);
+    let mut text = start.to_string();
+    let mut now = Span::ZERO;
     for chosen in actions {
         text += &replayer.line(&chosen).to_string();
         if let Some(time) = replayer.duration_of(&chosen.action) {

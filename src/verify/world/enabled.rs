@@ -122,7 +122,8 @@ impl World {
         if self.allows_pauses {
             self.push_enabled(actions, [Action::Pause(id)]);
         }
-        let (toggled_congestion, toggled_drain) = (!site.congested, !site.draining);
+        let toggled_congestion = !site.congested;
+        let toggled_drain = !site.draining;
         self.push_enabled(
             actions,
             [Action::Congest(id, toggled_congestion), Action::Drain(id, toggled_drain)],

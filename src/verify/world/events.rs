@@ -30,7 +30,8 @@ impl World {
         outputs: &mut Outputs,
         choose: &mut dyn FnMut(u32) -> u32,
     ) {
-        let (mut shared_store_space, mut complete_jobs) = (None, SmallVec::new());
+        let mut shared_store_space = None;
+        let mut complete_jobs = SmallVec::new();
         // `shared_store_space` and `complete_jobs` are needed only while a received page is waiting
         // to be stored.
         if self.site(server).station.has_pending_page() {
@@ -38,8 +39,8 @@ impl World {
             complete_jobs
                 .extend(self.job_ids().filter(|&id| self.pages(server, id) == self.job(id).pages));
         }
-        let (idle_lines, imaging_works) =
-            (self.idle_lines(server), self.site(server).imaging_works);
+        let idle_lines = self.idle_lines(server);
+        let imaging_works = self.site(server).imaging_works;
         let Self { sites, jobs, transfers, policy, .. } = self;
         let effects = &mut SmallVec::new();
         let mut view = StationView {

@@ -60,7 +60,8 @@ impl World {
         self.calls.on_return(id);
         let site = self.site_mut(id);
         site.state = RunState::Up;
-        let (congested, draining) = (site.congested, site.draining);
+        let congested = site.congested;
+        let draining = site.draining;
         self.dispatch_event(id, Event::Restarted { congested, draining });
     }
 

@@ -477,7 +477,8 @@ impl World {
         }
         let mut world = self.clone();
         for step in 0..MAX_STEPS as u32 {
-            let (input, mut outputs) = (Input::Elapsed(timer), SmallVec::new());
+            let input = Input::Elapsed(timer);
+            let mut outputs = SmallVec::new();
             let choose = &mut |options| step % options;
             world.dispatch_event_with(server, Event::Input(&input), &mut outputs, choose);
             let Some(next) = instant_timer(&outputs) else { return false };

@@ -70,7 +70,8 @@ impl World {
         }
         self.in_flight.sort_unstable();
         for transfer in &mut self.transfers {
-            let (from, to) = (Node::Server(transfer.tie.from), Node::Server(transfer.tie.to));
+            let from = Node::Server(transfer.tie.from);
+            let to = Node::Server(transfer.tie.to);
             renumber(transfer.tie.from, &mut transfer.tie.round);
             visit_message_rounds(&mut transfer.message, from, to, &mut renumber);
         }

@@ -128,7 +128,8 @@ impl World {
     /// Counts the custom messages in flight from and to a server. They may be all that tells two
     /// servers apart, because a node's view says nothing of its own protocol's work.
     fn custom_message_counts(&self, id: ServerId) -> (usize, usize) {
-        let (mut sent, mut due) = (0, 0);
+        let mut sent = 0;
+        let mut due = 0;
         for envelope in &self.in_flight {
             if matches!(envelope.parcel, Payload::Message(message) if message.is_custom()) {
                 sent += usize::from(envelope.from == Node::Server(id));

@@ -181,7 +181,8 @@ impl World {
         }
         let accepts_on_arrival = self.policy.assumptions().accepts_at_once;
         let job = self.job_mut(id);
-        let (client, options) = (job.client, job.handling);
+        let client = job.client;
+        let options = job.handling;
         let request = match job.journey {
             JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
             JobProgress::Incoming { .. } => Request::Keep(client),
@@ -216,7 +217,8 @@ impl World {
     /// confirmed and still stored.
     fn start_incoming_call(&mut self, id: JobId) {
         self.on_resubmission(id);
-        let (server, client) = (self.job(id).home(), self.job(id).client);
+        let server = self.job(id).home();
+        let client = self.job(id).client;
         let stored_pages = self.pages(server, id);
         if let JobProgress::Incoming { confirmed, call, .. } = &mut self.job_mut(id).journey {
             *confirmed = stored_pages.min(*confirmed);
@@ -231,7 +233,8 @@ impl World {
             &mut self.job_mut(id).journey
         {
             call.stage = CallStage::Holding;
-            let (server, is_last) = (call.server, *confirmed + 1 == pages);
+            let server = call.server;
+            let is_last = *confirmed + 1 == pages;
             self.dispatch_event(
                 server,
                 Event::PageReceived { job: id, bytes: pages_to_bytes(1), last: is_last },
@@ -475,7 +478,8 @@ impl World {
         if let Some(index) = site.diagnoses.iter().position(|other| other == diagnosis) {
             site.diagnoses.remove(index);
         }
-        let (imaging_works, lines_in_service) = (site.imaging_works, self.lines_per_server);
+        let imaging_works = site.imaging_works;
+        let lines_in_service = self.lines_per_server;
         let request =
             station::DiagnosisRequest { parts, subject, reserve: reserve.map(pages_to_bytes) };
         let withheld = if self.is_queue(id) { self.reserved_in_store() } else { Bytes::ZERO };

@@ -72,7 +72,8 @@ fn inspect(browser: &str, pages: &[PathBuf], dark: bool, inspection: &Inspection
     fs::write(&host_page, host_html).unwrap();
     let (dom, console_messages) = render_page(browser, &host_page, dark, 5);
     let messages = dom.split("<pre class=\"said\">").skip(1);
-    let (mut rendered, mut problems) = (BTreeSet::new(), Vec::new());
+    let mut rendered = BTreeSet::new();
+    let mut problems = Vec::new();
     for message in messages.filter_map(|rest| rest.split("</pre>").next()) {
         // A message has one line each for the page index, the width and the dark-mode flag, and
         // then one line per problem.

@@ -44,10 +44,12 @@ fn generated_site(random: &mut ChaCha8Rng) -> String {
 
 #[test]
 fn library_and_command_give_the_same_json() {
-    let (mut random, runs) = (ChaCha8Rng::seed_from_u64(1), quick_or_full(2, 10));
+    let mut random = ChaCha8Rng::seed_from_u64(1);
+    let runs = quick_or_full(2, 10);
     for _ in 0..quick_or_full(1, 8) {
         let text = generated_site(&mut random);
-        let (dir, target) = (TestDir::new(&text), "calls.incoming.answered>=80%");
+        let dir = TestDir::new(&text);
+        let target = "calls.incoming.answered>=80%";
         let site = Analysis::parse("office.toml", &text, &["fax.disk=1GiB"]).unwrap();
         let printed = |command: &str| {
             dir.faxsim(&format!(
@@ -142,10 +144,8 @@ fn no_run_is_repeated_for_another_path_title_or_layout() {
 
 #[test]
 fn saved_runs_never_answer_for_another_site() {
-    let (dir, plan) = (
-        TestDir::new(SITE),
-        "plan office.toml --replications 2 --json --target delivery_time.mean<5min",
-    );
+    let dir = TestDir::new(SITE);
+    let plan = "plan office.toml --replications 2 --json --target delivery_time.mean<5min";
     let mut seen = BTreeSet::from([dir.faxsim(&format!("{plan} --out out")).stdout]);
     let changes = [
         "calls.redial-after=1min",
@@ -170,10 +170,8 @@ fn saved_runs_never_answer_for_another_site() {
 
 #[test]
 fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
-    let (dir, plan) = (
-        TestDir::new(SITE),
-        "plan office.toml --choose fax.lines=1..4 --replications 10 --json --out out",
-    );
+    let dir = TestDir::new(SITE);
+    let plan = "plan office.toml --choose fax.lines=1..4 --replications 10 --json --out out";
     let search = dir.faxsim(plan).json();
     let report = dir.faxsim(&format!("{plan} --report page")).json();
     assert_eq!(report["situations"][0]["needed"]["enough"].to_string(), search["search"]["enough"]);
@@ -191,8 +189,9 @@ fn replayed_site(random: &mut ChaCha8Rng) -> (TestDir, usize) {
          documents.letter.pages = ['itu5']\nfacsimiles.far.lines = 99\n\
          traffic = [{ name = 'calls', log = 'calls.csv' }]\ntargets = ['calls.incoming.answered >= 100 %']",
     );
-    let (mut log, mut calls, mut start) =
-        ("start,direction,duration,pages\n".to_owned(), Vec::new(), 1);
+    let mut log = "start,direction,duration,pages\n".to_owned();
+    let mut calls = Vec::new();
+    let mut start = 1;
     for _ in 0..40 {
         // No call ends at the second at which another starts.
         start += 2 * random.random_range(1..40);
@@ -213,7 +212,8 @@ fn replayed_site(random: &mut ChaCha8Rng) -> (TestDir, usize) {
 fn replay_needs_the_lines_of_its_peak_and_one_run_for_each_size() {
     let mut random = ChaCha8Rng::seed_from_u64(2);
     for _ in 0..quick_or_full(3, 30) {
-        let ((dir, peak), made) = (replayed_site(&mut random), Arc::new(AtomicU64::new(0)));
+        let (dir, peak) = replayed_site(&mut random);
+        let made = Arc::new(AtomicU64::new(0));
         let counter = Arc::clone(&made);
         let site = Analysis::load(
             dir.path("office.toml"),
@@ -266,14 +266,14 @@ fn only_a_run_that_no_seed_changes_is_exact() {
 fn each_server_replays_its_own_calls_whichever_numbers_they_share() {
     let mut random = ChaCha8Rng::seed_from_u64(5);
     for numbers in 1..=3 {
-        let (dir, mut counts) = (TestDir::new(""), Vec::new());
+        let dir = TestDir::new("");
+        let mut counts = Vec::new();
         for (server, area) in [("north", 5558), ("south", 5559)] {
-            let (mut log, count) = (
-                "start,direction,duration,pages,caller,callee\n".to_owned(),
-                random.random_range(5..30),
-            );
+            let mut log = "start,direction,duration,pages,caller,callee\n".to_owned();
+            let count = random.random_range(5..30);
             for minute in 0..count {
-                let (second, number) = (random.random_range(1..9), random.random_range(0..numbers));
+                let second = random.random_range(1..9);
+                let number = random.random_range(0..numbers);
                 writeln!(log, "2026-03-02 09:{minute:02}:0{second},incoming,40,1,{area}{minute:03},555010{number}").unwrap();
             }
             fs::write(dir.path(&format!("{server}.csv")), log).unwrap();

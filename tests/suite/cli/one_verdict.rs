@@ -80,8 +80,8 @@ fn run_compare_and_test_agree_in_every_metric() {
                 assert!(!of_run.contains_key(name), "{name}\n{site}");
                 continue;
             }
-            let (value, expected) =
-                (value.split(' ').next().unwrap().parse::<f64>().unwrap(), of_run[name]);
+            let value = value.split(' ').next().unwrap().parse::<f64>().unwrap();
+            let expected = of_run[name];
             assert!(
                 (value - expected).abs() <= 5e-4 * expected + 1e-12,
                 "{name}: {value}, not {expected}\n{site}"

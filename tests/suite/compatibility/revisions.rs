@@ -121,7 +121,8 @@ fn read_released_results() -> (u32, ResultsByScenario) {
         .expect("the results of the last release are stored");
     GzDecoder::new(file).read_to_string(&mut text).expect("the archive is intact");
     let (revision, text) = text.split_once('\n').expect("the revision is followed by results");
-    let (mut results, mut lines) = (ResultsByScenario::new(), text.lines().peekable());
+    let mut results = ResultsByScenario::new();
+    let mut lines = text.lines().peekable();
     while let Some((path, scenario_hash)) = lines.next().and_then(|line| line.split_once('\t')) {
         let values = iter::from_fn(|| lines.next_if(|line| !line.contains('\t')));
         let values = values.map(|line| line.split_once(" = ").expect("the line is `name = value`"));

@@ -70,7 +70,8 @@ fn scripts_and_their_arguments_exist() {
 
 #[test]
 fn profiles_features_and_tests_of_cargo_commands_exist() {
-    let (page, manifest) = (read("docs/development.md"), read("Cargo.toml"));
+    let page = read("docs/development.md");
+    let manifest = read("Cargo.toml");
     let tests = test_names();
     let mut checked = 0;
     for words in commands(&page).into_iter().filter(|words| words[0] == "cargo") {

@@ -78,7 +78,8 @@ const SUBSTITUTIONS: [(&str, &str); 9] = [
 fn every_example_in_the_help_works() {
     for command in commands() {
         for example in examples(&help(&format!("{command} --help"), "100")) {
-            let (example, shell) = (example.split(" # ").next().unwrap(), Shell::in_clone());
+            let example = example.split(" # ").next().unwrap();
+            let shell = Shell::in_clone();
             if !example.starts_with("faxsim new") {
                 shell.run("faxsim new office.toml");
             }

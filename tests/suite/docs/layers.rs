@@ -344,7 +344,9 @@ fn leading_identifier(text: &str) -> &str {
 fn first_segments(rest: &str) -> Vec<&str> {
     let rest = rest.trim_start();
     let Some(list) = rest.strip_prefix('{') else { return vec![leading_identifier(rest)] };
-    let (mut segments, mut brace_depth, mut at_item_start) = (Vec::new(), 1, true);
+    let mut segments = Vec::new();
+    let mut brace_depth = 1;
+    let mut at_item_start = true;
     for (offset, ch) in list.char_indices() {
         match ch {
             '{' => brace_depth += 1,

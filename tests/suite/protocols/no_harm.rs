@@ -63,7 +63,8 @@ struct Site {
 impl Site {
     fn generate(seed: u64) -> Self {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
-        let (servers, lines) = (random.random_range(2..=12), random.random_range(2..=6));
+        let servers = random.random_range(2..=12);
+        let lines = random.random_range(2..=6);
         let text = format!(
             "length = '12 h'\nfailover = {}\n\
              facsimiles.far = {{ lines = 1000, ecm = {}, modem = '14400 V.17' }}\n\
@@ -144,8 +145,8 @@ impl Site {
         let _ = writeln!(self.text, "[[traffic]]\nto = 'far'\n{outgoing}");
         self.has_callers_during_batch = is_batch && random.random_bool(0.15);
         if !is_batch || self.has_callers_during_batch {
-            let (incoming, redials) =
-                (steady(random.random_range(3..=10)), random.random_range(0..=2));
+            let incoming = steady(random.random_range(3..=10));
+            let redials = random.random_range(0..=2);
             let _ =
                 writeln!(self.text, "[[traffic]]\nfrom = 'far'\nredials = {redials}\n{incoming}");
         }
@@ -178,7 +179,8 @@ fn measure(text: &str, policy: &[&str], seeds: Range<u64>) -> Service {
     let set = policy.iter().map(ToString::to_string).collect();
     let loaded = scenario::parse("site.toml", text, &Overrides { seed: None, set });
     let mut scenario = loaded.unwrap_or_else(|error| panic!("{error}\n{text}")).scenario;
-    let (mut service, runs) = (Service::default(), (seeds.end - seeds.start) as f64);
+    let mut service = Service::default();
+    let runs = (seeds.end - seeds.start) as f64;
     if policy.contains(&ONE_COPY[0]) {
         // `hardened` keeps lines for callers until a fax is overdue, which is after a quarter of its time limit
         // (docs/policies.md, "Lines for callers").
@@ -250,7 +252,8 @@ fn find_harm(
     excuse: Excuse,
     stages: &[Range<u64>],
 ) -> Option<String> {
-    let (mut harms, mut description) = ([true; 3], String::new());
+    let mut harms = [true; 3];
+    let mut description = String::new();
     for seeds in stages {
         let service = measure(text, policy, seeds.clone());
         let excused_callers = match excuse {
@@ -322,8 +325,11 @@ fn find_unexcused_harm(
 
 /// Returns the share of the cases that need the trade-off.
 fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> f64 {
-    let (mut cases, mut excused, mut harmed) = (0, 0, 0);
-    let (mut batch_cases, mut excused_batches) = (0, 0);
+    let mut cases = 0;
+    let mut excused = 0;
+    let mut harmed = 0;
+    let mut batch_cases = 0;
+    let mut excused_batches = 0;
     for seed in seeds {
         let site = Site::generate(seed);
         for part in [None].into_iter().chain(site.parts.iter().map(Some)) {

@@ -85,8 +85,8 @@ fn custom_policies_reproduce_built_in_strategies() {
         std::fs::read_to_string(path).expect("the scenario file exists")
     };
     let example = read("scenarios/choices/own-policy.toml").replace("\"1 h\"", "\"10 min\"");
-    let (section_start, section_end) =
-        (example.find("\n[policies").unwrap(), example.find("[study]").unwrap());
+    let section_start = example.find("\n[policies").unwrap();
+    let section_end = example.find("[study]").unwrap();
     let policies_toml = &example[section_start..section_end];
     let with_policies = |path: &str| format!("{}\n{policies_toml}", read(path));
     let scenarios = [

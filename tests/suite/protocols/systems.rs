@@ -78,7 +78,8 @@ fn shared_queue_outage_delays_faxes_but_loses_none() {
          repair-after = \"1 h\"\n"
     );
     let run_with_shared_queue = |text: &str| run(text, 1, &["policy=shared-queue"]);
-    let (baseline, outage) = (run_with_shared_queue(OFFICE), run_with_shared_queue(&with_outage));
+    let baseline = run_with_shared_queue(OFFICE);
+    let outage = run_with_shared_queue(&with_outage);
     for record in [&baseline, &outage] {
         assert_eq!(record.outgoing.lost + record.incoming.lost, 0);
     }

@@ -89,7 +89,8 @@ impl Standing {
         let policy = if entrant == UNPROTECTED { HARDENED } else { entrant };
         let mut standing = Self::default();
         for site in sites {
-            let (own, conventional) = (&site[entrant], &site[CONVENTIONAL]);
+            let own = &site[entrant];
+            let conventional = &site[CONVENTIONAL];
             let rivals = (0..REAL_POLICIES.len()).filter(|&rival| rival != policy);
             let best = rivals
                 .map(|rival| &site[rival].undelivered)
@@ -150,7 +151,8 @@ mod experiments {
             .collect();
         let on_trunks = Standing::of(HARDENED, with_trunk.iter().copied());
         let is_pool_behind = |site: &&Vec<Harm>| {
-            let (pool, hardened) = (&site[IDEAL_POOL], &site[HARDENED]);
+            let pool = &site[IDEAL_POOL];
+            let hardened = &site[HARDENED];
             pool.undelivered.clearly_exceeds(&hardened.undelivered)
                 || pool.late.clearly_exceeds(&hardened.late)
         };

@@ -158,7 +158,8 @@ fn busy_hour_is_determined_per_site_server_and_flow() {
     let metrics =
         ["", "fax.", "morning.", "noon."].map(|prefix| format!("{prefix}calls.busy.busiest_hour"));
     let names = metrics.each_ref().map(String::as_str);
-    let (one_third, two_thirds) = (1.0 / 3.0, 2.0 / 3.0);
+    let one_third = 1.0 / 3.0;
+    let two_thirds = 2.0 / 3.0;
     let results = run(TWO_PEAKS, &[]);
     assert_eq!(metric_values(&results, names), [two_thirds, two_thirds, two_thirds, 0.5].map(Some));
     assert_eq!(metric_values(&results, ["calls.busy"]), [Some(0.6)]);

@@ -42,7 +42,8 @@ fn differing_files(
 
 fn assert_repeated_runs_write_same_bytes(scenario: &str) {
     for options in [&[][..], &["--seed", "7"][..]] {
-        let (first, second) = (output_files(scenario, options), output_files(scenario, options));
+        let first = output_files(scenario, options);
+        let second = output_files(scenario, options);
         assert!(first.len() > 1, "there are results to compare");
         let differing = differing_files(&first, &second);
         assert!(differing.is_empty(), "{scenario} {options:?}: {differing:?} differ");

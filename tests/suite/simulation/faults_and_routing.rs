@@ -203,8 +203,8 @@ fn slowed_imaging_finishes_the_work_in_progress() {
         });
         send_times[0].as_secs_f64()
     };
-    let (slowed, normal) =
-        (first_send_seconds("slow.active=true"), first_send_seconds("slow.active=false"));
+    let slowed = first_send_seconds("slow.active=true");
+    let normal = first_send_seconds("slow.active=false");
     assert!((2.0..9.0).contains(&(slowed - normal)), "{slowed} s instead of {normal} s");
 }
 

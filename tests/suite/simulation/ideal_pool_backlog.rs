@@ -29,7 +29,8 @@ fn fates(text: &str) -> Fates {
 
 /// Returns a pool with small disks and far too much traffic. The bits of `seed` select features.
 fn overloaded_pool(seed: u32) -> String {
-    let (servers, clients) = (2 + seed % 3, 2 + seed % 5);
+    let servers = 2 + seed % 3;
+    let clients = 2 + seed % 5;
     let mut text = format!(
         "policy = 'ideal-pool'\nequipment = '1993'\nseed = {seed}\nlength = '20 min'\n\
          [servers.s]\ncount = {servers}\nlines = 2\ndisk = '4 MiB'\n\

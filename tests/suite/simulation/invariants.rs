@@ -349,7 +349,8 @@ fn queued_faxes_generate_no_extra_events() {
             assert!(record.jobs().in_flight > 10 * hours, "{policy}: {:?}", record.jobs());
             record.events as f64 / record.jobs().offered as f64
         };
-        let (short_run_events, long_run_events) = (events_per_fax(10), events_per_fax(40));
+        let short_run_events = events_per_fax(10);
+        let long_run_events = events_per_fax(40);
         assert!(
             long_run_events < 1.05 * short_run_events,
             "{policy}: {short_run_events} events per fax, and {long_run_events} in a long queue"

@@ -270,8 +270,8 @@ fn calls_drop_randomly_before_or_during_a_page() {
     // Of the 400 documents, expect 256 to get through when each of the two pages succeeds with
     // probability 0.8, and 200 when half the calls fail before a page. The ranges are 4 standard
     // deviations wide on either side.
-    let (with_in_page_failures, with_pre_page_failures) =
-        (delivered(&["shop.fails-in-page=0.2"]), delivered(&["shop.fails-before-page=0.5"]));
+    let with_in_page_failures = delivered(&["shop.fails-in-page=0.2"]);
+    let with_pre_page_failures = delivered(&["shop.fails-before-page=0.5"]);
     assert!((218..=294).contains(&with_in_page_failures), "{with_in_page_failures}");
     assert!((160..=240).contains(&with_pre_page_failures), "{with_pre_page_failures}");
     assert_eq!(delivered(&["shop.fails-in-page=1"]) + delivered(&["shop.fails-before-page=1"]), 0);
@@ -291,8 +291,8 @@ fn policies_see_the_same_calls_fail() {
         (record.traffic[0].delivered, record.servers[1].sent > 0)
     };
     // Under `patent`, server `s` has too few lines, so server `t` takes over some faxes.
-    let (standalone, with_takeovers) =
-        (run_under("policy=conventional", "s.lines=200"), run_under("policy=patent", "s.lines=20"));
+    let standalone = run_under("policy=conventional", "s.lines=200");
+    let with_takeovers = run_under("policy=patent", "s.lines=20");
     assert_eq!((standalone.1, with_takeovers.1), (false, true));
     assert_eq!(standalone.0, with_takeovers.0);
 }

@@ -127,7 +127,8 @@ fn replaying_a_written_log_generates_the_same_faxes() {
         })
         .collect();
     let mut logged_faxes: BTreeMap<u32, Fax> = BTreeMap::new();
-    let (mut succeeded_by_job, mut logged_pages) = (BTreeMap::new(), BTreeMap::new());
+    let mut succeeded_by_job = BTreeMap::new();
+    let mut logged_pages = BTreeMap::new();
     for row in &written_rows {
         let is_outgoing = row[1] == "SEND";
         let digits: String = row[4].chars().filter(char::is_ascii_digit).collect();

@@ -97,8 +97,8 @@ fn startup_allocations(policy_toml: &str, servers: u32) -> [u64; 3] {
 fn startup_allocations_grow_linearly_with_server_count() {
     // With `neighbours = 8`, each server monitors eight peers instead of all of them.
     for policy_toml in ["policy = \"conventional\"", "policy = \"hardened\"\nneighbours = 8"] {
-        let (small, large) =
-            (startup_allocations(policy_toml, 100), startup_allocations(policy_toml, 1_000));
+        let small = startup_allocations(policy_toml, 100);
+        let large = startup_allocations(policy_toml, 1_000);
         // Ten times the servers may cost at most 15 times as much.
         let is_bounded = small.iter().zip(&large).all(|(small, large)| *large <= 15 * small);
         assert!(is_bounded, "{policy_toml}: {small:?} and {large:?}");
@@ -108,8 +108,8 @@ fn startup_allocations_grow_linearly_with_server_count() {
 #[test]
 fn startup_allocations_grow_quadratically_with_full_mesh_monitoring() {
     for policy_toml in ["policy = \"hardened\"", "policy = \"ranked\""] {
-        let (small, large) =
-            (startup_allocations(policy_toml, 60), startup_allocations(policy_toml, 180));
+        let small = startup_allocations(policy_toml, 60);
+        let large = startup_allocations(policy_toml, 180);
         // Three times the servers make nine times the pairs, and may cost at most 12 times as much.
         let is_bounded = small.iter().zip(&large).all(|(small, large)| *large <= 12 * small);
         assert!(is_bounded, "{policy_toml}: {small:?} and {large:?}");

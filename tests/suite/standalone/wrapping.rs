@@ -172,7 +172,8 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
     let Some(systems::Policy::Servers(configured)) = built_in.scenario.policy_named(policy) else {
         panic!("{policy} can be wrapped");
     };
-    let (expected, wrapped_index) = (simulate(&built_in), Settings::register(configured).index);
+    let expected = simulate(&built_in);
+    let wrapped_index = Settings::register(configured).index;
     for wrapper in WRAPPERS.map(|entry| entry.name()) {
         let set =
             vec![format!("policy={wrapper}"), format!("settings.{wrapper}.index={wrapped_index}")];
@@ -290,7 +291,8 @@ fn wrappers_have_the_same_availability() {
 /// Model-checks a system with one fax, two pages of space (`room`) on each disk, and no message
 /// losses.
 fn search(policy: systems::Policy, servers: u32, faults: u8, max_states: u32) -> Report {
-    let (policy, reductions) = (policy.timeless(), Reductions::ALL);
+    let policy = policy.timeless();
+    let reductions = Reductions::ALL;
     let system = System {
         policy,
         servers,
@@ -364,7 +366,12 @@ fn symmetry_reduction_applies_only_to_renamable_servers() {
     assert!(!Server::assumptions(&hardened).names_matter, "wrappers inherit this");
     let has_symmetry = |policy| {
         let reductions = Reductions::ALL;
-        let (servers, faxes, services, space, faults, losses) = (3, 1, false, 2, 0, 0);
+        let servers = 3;
+        let faxes = 1;
+        let services = false;
+        let space = 2;
+        let faults = 0;
+        let losses = 0;
         let system =
             System { policy, servers, faxes, services, room: space, faults, losses, reductions };
         system.roots().iter().any(|root| root.world.with_servers_swapped().is_some())

@@ -79,9 +79,10 @@ impl GeneratedSite {
     pub(crate) fn with_backlogs(seed: u64) -> Self {
         const CALL_MINUTES: u64 = 4;
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
-        let (servers, channels) = (random.random_range(2..=3), random.random_range(2..=4));
-        let (due, closed) =
-            (600 * random.random_range(12..=60), *[0, 0, 120, 200].choose(random).unwrap());
+        let servers = random.random_range(2..=3);
+        let channels = random.random_range(2..=4);
+        let due = 600 * random.random_range(12..=60);
+        let closed = *[0, 0, 120, 200].choose(random).unwrap();
         let mut text = format!(
             "start = 'Mon {}'\nlength = '24 h'\npolicy = '{}'\nfailover = true\nhealth-check = 'service'\n\
              documents.letter = {{ pages = ['itu1'], holding-time = '{CALL_MINUTES} min' }}\n\
@@ -128,7 +129,8 @@ impl GeneratedSite {
             clock(0),
             random.random_range(2..=3),
         );
-        let (meeting, mut sources) = (60 * random.random_range(120..=1_200), Vec::new());
+        let meeting = 60 * random.random_range(120..=1_200);
+        let mut sources = Vec::new();
         for index in 0..random.random_range(2..=4) {
             let [faxes, call_minutes, deadline] =
                 if index % 2 == 0 { [1..=2, 10..=20, 120..=170] } else { [6..=14, 1..=1, 13..=18] }
@@ -162,7 +164,8 @@ impl GeneratedSite {
     /// Returns the site with two of each trunk and bridge, with these `lines` and `channels` of which some are
     /// kept for callers, and with redundant LANs and disks.
     pub(crate) fn redundant_design(&self, lines: i64, channels: i64) -> String {
-        let (mut site, mut redundant) = (self.text.parse::<toml::Table>().unwrap(), Vec::new());
+        let mut site = self.text.parse::<toml::Table>().unwrap();
+        let mut redundant = Vec::new();
         for (section, parts) in &mut site {
             let Some(parts) = parts.as_table_mut() else { continue };
             for (name, mut part) in parts.clone() {
@@ -204,7 +207,8 @@ fn has_direction(sources: &[Source], direction: Direction) -> bool {
 }
 
 fn own_targets(random: &mut ChaCha8Rng, sources: &[Source], text: &mut String) -> Vec<Promise> {
-    let (mut promises, mut targets) = (Vec::new(), Vec::new());
+    let mut promises = Vec::new();
+    let mut targets = Vec::new();
     if has_direction(sources, Direction::Outgoing) {
         let minutes = *[30, 45, 60].choose(random).unwrap();
         promises.push(Promise::OnTime {
@@ -271,8 +275,10 @@ fn traffic(random: &mut ChaCha8Rng, offices: usize) -> Vec<Source> {
 
 /// Returns a source that is active for some hours, one of them with twice the rate.
 fn shift(random: &mut ChaCha8Rng, direction: Direction, route: String) -> Source {
-    let (first, hours) = (*[1, 3, 3, 4, 9, 15].choose(random).unwrap(), random.random_range(4..=8));
-    let (peak, rate) = (first + random.random_range(1..hours - 1), random.random_range(8..=45));
+    let first = *[1, 3, 3, 4, 9, 15].choose(random).unwrap();
+    let hours = random.random_range(4..=8);
+    let peak = first + random.random_range(1..hours - 1);
+    let rate = random.random_range(8..=45);
     let mut stages = String::new();
     for (hour, rate) in [(first, rate), (peak, 2 * rate), (peak + 1, rate), (first + hours, 0)] {
         let _ = write!(stages, "{{ at = '{hour} h', rate = '{rate} /h' }}, ");
@@ -289,10 +295,11 @@ fn shift(random: &mut ChaCha8Rng, direction: Direction, route: String) -> Source
 
 /// Returns a batch that is submitted at once, or collected during the hours before it is due.
 fn batch(random: &mut ChaCha8Rng, office: usize) -> Source {
-    let (due, faxes) =
-        (600 * random.random_range(24..=126), *[8, 30, 60, 90, 150].choose(random).unwrap());
+    let due = 600 * random.random_range(24..=126);
+    let faxes = *[8, 30, 60, 90, 150].choose(random).unwrap();
     let arrivals = if random.random_bool(0.25) {
-        let [from, until] = [due - 3 * 3_600, due - 3_600];
+        let from = due - 3 * 3_600;
+        let until = due - 3_600;
         format!(
             "stages = [{{ at = '{from} s', rate = '{} /h' }}, {{ at = '{until} s', rate = '0 /h' }}]\nsend-at = '{}'",
             faxes / 2,
@@ -321,7 +328,8 @@ fn equipment(random: &mut ChaCha8Rng, offices: usize, has_callers: bool) -> Stri
     if *policy == "'hardened'" && random.random_bool(0.6) {
         text += "settings.hardened = { copies = 2, accept-one-copy = true }\n";
     }
-    let (mut servers, mut homes) = (Vec::new(), Vec::new());
+    let mut servers = Vec::new();
+    let mut homes = Vec::new();
     for office in 0..offices {
         let _ = writeln!(
             text,
@@ -332,7 +340,8 @@ fn equipment(random: &mut ChaCha8Rng, offices: usize, has_callers: bool) -> Stri
             if office == 0 { random.random_range(2..=3) } else { random.random_range(0..=1) };
         let mut parts = vec![format!("lan{office}"), format!("users{office}")];
         for number in 0..count {
-            let (name, lines) = (format!("fax{office}-{number}"), random.random_range(5..=16));
+            let name = format!("fax{office}-{number}");
+            let lines = random.random_range(5..=16);
             let _ = writeln!(
                 text,
                 "servers.{name} = {{ lan = 'lan{office}', lines = {lines}, disk = '20 GiB', imaging-rate = '100 Mbit/s' }}"
@@ -363,7 +372,8 @@ fn equipment(random: &mut ChaCha8Rng, offices: usize, has_callers: bool) -> Stri
     for trunk in 0..*[0, 1, 2, 2].choose(random).unwrap() {
         let _ = writeln!(text, "trunks.sip{trunk}.channels = {}", random.random_range(14..=30));
         if random.random_bool(0.6) {
-            let (from, erlangs) = (random.random_range(2..=12), random.random_range(4..=14));
+            let from = random.random_range(2..=12);
+            let erlangs = random.random_range(4..=14);
             let _ = writeln!(
                 text,
                 "trunks.sip{trunk}.other-traffic = [{{ at = '{}', load = '{erlangs} erlang' }}, {{ at = '{}', load = '1 erlang' }}]",

@@ -60,7 +60,8 @@ impl SiteWriter {
     }
 
     fn write_equipment(&mut self) {
-        let (failover, busy) = (self.random.random_bool(0.6), self.choose(&[0.0, 0.05, 0.1]));
+        let failover = self.random.random_bool(0.6);
+        let busy = self.choose(&[0.0, 0.05, 0.1]);
         self.text = format!(
             "start = 'Mon 08:00'\nlength = '13 h'\nfailover = {failover}\nfacsimiles.remote.busy = {busy:?}\n\
              documents.letter = {{ pages = ['itu1', 'itu4', 'itu5'], resolution = 'fine', count = {{ geometric = 2.5 }} }}\n\
@@ -174,7 +175,8 @@ impl SiteWriter {
             3 => format!("fax{server}.modem"),
             _ => "wan".to_owned(),
         };
-        let (hour, minutes) = (self.choose(&[10, 11, 14]), self.choose(&[30, 60, 120]));
+        let hour = self.choose(&[10, 11, 14]);
+        let minutes = self.choose(&[30, 60, 120]);
         writeln!(
             self.text,
             "[[faults]]\npart = '{part}'\nat = '{hour}:00'\nrepair-after = '{minutes} min'"

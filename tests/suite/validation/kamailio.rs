@@ -69,8 +69,10 @@ impl Experiment {
     /// Returns the same delays as the recording shows them: until the last call that went to the
     /// dead server, and until the first that went to the repaired one.
     fn observed_delays(&self) -> [f64; 2] {
-        let (calls, outage) = (self.text("calls"), self.integers("outage"));
-        let (start, end) = (outage[0] as usize, outage[1] as usize);
+        let calls = self.text("calls");
+        let outage = self.integers("outage");
+        let start = outage[0] as usize;
+        let end = outage[1] as usize;
         [calls.rfind('?').unwrap() + 1 - start, calls[end..].find('a').unwrap()].map(|it| it as f64)
     }
 

@@ -18,7 +18,8 @@ fn exponential(stream: &mut RandomStream, mean: f64) -> f64 {
 /// Returns the mean delay of the first 25 customers of an initially empty M/M/1 queue with arrival
 /// rate 1 and service rate 10/9 (Lindley's recursion).
 fn mean_delay_of_first_25(stream: &mut RandomStream) -> f64 {
-    let (mut delay, mut sum) = (0.0_f64, 0.0);
+    let mut delay = 0.0_f64;
+    let mut sum = 0.0;
     for _ in 1..25 {
         let service = exponential(stream, 0.9);
         delay = (delay + service - exponential(stream, 1.0)).max(0.0);
@@ -91,8 +92,11 @@ fn simulate_mmck_queue(
     capacity: u32,
     [from, until]: [f64; 2],
 ) -> (f64, f64) {
-    let (mut now, mut jobs_in_system, mut job_time_integral) = (0.0, 0_u32, 0.0);
-    let (mut offered, mut blocked) = (0_u32, 0_u32);
+    let mut now = 0.0;
+    let mut jobs_in_system = 0_u32;
+    let mut job_time_integral = 0.0;
+    let mut offered = 0_u32;
+    let mut blocked = 0_u32;
     while now < until {
         let event_rate = arrival_rate + f64::from(jobs_in_system.min(lines));
         let next = now + exponential(stream, 1.0 / event_rate);
@@ -149,9 +153,11 @@ fn variance_of_time_averages_matches_theory() {
 fn detect_autocorrelation(coefficient: f64) -> (f64, f64) {
     const SERIES_COUNT: u32 = 1_000;
     let mut stream = RandomStreams::new(4, 0).stream(&format!("rows at {coefficient}"));
-    let (mut detected, mut correlation_sum) = (0, 0.0);
+    let mut detected = 0;
+    let mut correlation_sum = 0.0;
     for _ in 0..SERIES_COUNT {
-        let (mut differences, mut moments) = (SuccessiveDifferences::default(), Moments::default());
+        let mut differences = SuccessiveDifferences::default();
+        let mut moments = Moments::default();
         let mut value = 0.0;
         for _ in 0..60 {
             value = coefficient * value + stream.unit_open() - 0.5;

@@ -92,8 +92,11 @@ fn search_counterexamples_replay_to_the_same_violation() {
         (patent(SelectionStrategy::Random), false, 1, 1, 30_000),
         (shared_queue(), false, 0, 1, 200_000),
     ] {
-        let (servers, faxes, reductions) = (2, 1, Reductions::ALL);
-        let (services, disk_pages) = (false, faxes);
+        let servers = 2;
+        let faxes = 1;
+        let reductions = Reductions::ALL;
+        let services = false;
+        let disk_pages = faxes;
         let system = System {
             policy,
             servers,
@@ -151,7 +154,8 @@ fn crash_before_journaling_loses_the_input() {
         }
         world
     };
-    let (job, server) = (JobId(1), ServerId(0));
+    let job = JobId(1);
+    let server = ServerId(0);
     let submit = Action::Submit(job, server);
     let crash = Action::StopWithin(server, CrashPoint::Input);
     assert_eq!(
@@ -253,8 +257,10 @@ fn random_walk(start: &LogStart, seed: u64) -> ReplayResult {
 #[test]
 fn random_walks_replay_identically() {
     let gossip = SelectionStrategy::Gossip(Span::from_secs(30));
-    let (mut lines_with_random_choices, mut ambiguous_lines, mut violations, mut line_count) =
-        (0, 0, 0, 0);
+    let mut lines_with_random_choices = 0;
+    let mut ambiguous_lines = 0;
+    let mut violations = 0;
+    let mut line_count = 0;
     for policy in [
         patent(SelectionStrategy::Random),
         patent(gossip),

@@ -279,8 +279,8 @@ fn job_lost_by_patent_protocol_is_found_shrunk_and_reproduced() {
     let (seed, _) = first_loss.expect("the patent's protocol loses jobs");
     let counterexample =
         campaign::run_seed(&network, seed).expect("the plan is valid for the network");
-    let (actions_before, events_before) =
-        (counterexample.plan.actions.len(), counterexample.trial.events);
+    let actions_before = counterexample.plan.actions.len();
+    let events_before = counterexample.trial.events;
     let shrunk = shrink(&network, counterexample, &|| true);
     assert_eq!(shrunk.trial.broken.expect("the shrunk plan still fails").invariant, no_job_lost);
     assert!(
@@ -336,7 +336,9 @@ fn plans_round_trip_through_logs() {
 #[test]
 fn every_kind_of_partition_is_generated() {
     let network = office("hardened");
-    let (mut isolated, mut two_way, mut one_way) = (0, 0, 0);
+    let mut isolated = 0;
+    let mut two_way = 0;
+    let mut one_way = 0;
     for seed in 1..=200 {
         let actions = generator::plan(&network, seed).actions;
         // A disturbance is a period of message faults. One that is not limited to certain
@@ -419,7 +421,8 @@ const TABLE_INVARIANTS: [&str; 5] = [
 #[test]
 fn permanent_failures_stay_within_the_fault_model() {
     let network = office("hardened");
-    let (mut plans_with_death, runs) = (0, 500);
+    let mut plans_with_death = 0;
+    let runs = 500;
     for seed in 1..=runs {
         let plan = generator::plan(&network, seed);
         let faults: Vec<_> =

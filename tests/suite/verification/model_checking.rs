@@ -242,7 +242,8 @@ fn patent_protocol_violates_three_invariants() {
 /// and its client finds it by polling.
 #[test]
 fn polling_client_finds_fax_received_just_before_crash() {
-    let (job, server) = (JobId(1), ServerId(0));
+    let job = JobId(1);
+    let server = ServerId(0);
     let mut world = World::new(&Setting {
         policy: protocol::Policy::Conventional.into(),
         servers: 1,
@@ -420,7 +421,8 @@ fn clearing_dead_variables_preserves_successors() {
     };
     let probe_count =
         |state: &State| state.world.sites().iter().map(|site| site.probes.len()).sum::<usize>();
-    let (mut total, mut compared) = (0_u64, 0_u64);
+    let mut total = 0_u64;
+    let mut compared = 0_u64;
     for system in small_systems() {
         let system = System { reductions: WITHOUT_DEAD_VARIABLE_CLEARING, ..system };
         for_each_state(&system, |state, successors| {
@@ -457,7 +459,8 @@ fn swapping_symmetric_servers_preserves_successors() {
         let world = state.world.with_servers_swapped().expect("two servers are symmetric");
         State { world, ..state.clone() }
     };
-    let (mut failover_states, mut unchecked_states) = (0, 0);
+    let mut failover_states = 0;
+    let mut unchecked_states = 0;
     for_each_state(&system, |state, successors| {
         assert_eq!(swap_servers(&swap_servers(state)), *state);
         let is_submission = |step: &Step| matches!(step.action, Action::Submit(..));

@@ -122,9 +122,10 @@ mod before_release {
         );
         for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
             let counterexample = report.broken.first().expect("every mutant is found");
-            let (description, setup) = (mutant.fault(), MutantSetup::for_mutant(mutant));
-            let (invariant, steps) =
-                (counterexample.violation.invariant, counterexample.steps.len());
+            let description = mutant.fault();
+            let setup = MutantSetup::for_mutant(mutant);
+            let invariant = counterexample.violation.invariant;
+            let steps = counterexample.steps.len();
             writeln!(table, "| `{mutant}` | {description} | {setup} | {invariant} | {steps} |")
                 .unwrap();
         }

@@ -174,8 +174,8 @@ mod experiments {
         let mut rows = Vec::new();
         for (system, expected) in cases {
             let report = search(&system, false, expected);
-            let (system_cells, violations) =
-                (format_system(&system), format_violations(&[&report]));
+            let system_cells = format_system(&system);
+            let violations = format_violations(&[&report]);
             rows.push(format!("| {system_cells} | {} | {violations} |\n", format_size(&report)));
         }
         doc_figures::check_experiment(

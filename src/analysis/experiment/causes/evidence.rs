@@ -36,7 +36,8 @@ impl Evidence {
         let gains: Vec<_> =
             self.pairs.iter().map(|[before, after]| before.gain(after, class)).collect();
         let [before, after] = self.pairs[0].each_ref().map(|tally| tally.count(class));
-        let (least, increase) = (MIN_RELIEF * before.max(1) as f64, after as f64 - before as f64);
+        let least = MIN_RELIEF * before.max(1) as f64;
+        let increase = after as f64 - before as f64;
         let verdict = if gains[0] >= least {
             if self.is_beyond_chance(class, &gains) {
                 EffectVerdict::Helps

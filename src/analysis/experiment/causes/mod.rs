@@ -78,7 +78,8 @@ pub(crate) fn test<'a, E>(
     }
     reruns.retain(|(rerun, _)| rerun.gain() > 0 || rerun.reliefs[0].kind != ReliefKind::Setting);
     sort_by_gain(&mut reruns);
-    let (runs, blame) = (&search.runs, Blame { original: &search.runs.original, reruns: &reruns });
+    let runs = &search.runs;
+    let blame = Blame { original: &search.runs.original, reruns: &reruns };
     let tested =
         harms.iter().filter(|_| !reruns.is_empty()).map(|harm| blame.assign(harm)).collect();
     Ok(TestedCauses {
@@ -246,8 +247,8 @@ impl<E> CauseSearch<'_, E> {
     /// Narrows the relief at `position` of the attempt at `index` to the fewest parts that give nearly its whole gain.
     /// They are added in the order of the gain that each has alone.
     fn narrow(&mut self, index: usize, position: usize) -> Result<(), E> {
-        let (mut reliefs, gain) =
-            (self.attempts[index].reliefs.clone(), self.notable_gain(&self.attempts[index].after));
+        let mut reliefs = self.attempts[index].reliefs.clone();
+        let gain = self.notable_gain(&self.attempts[index].after);
         let mut gains = Vec::new();
         for part in reliefs[position].parts.clone() {
             reliefs[position].parts = vec![part.clone()];
@@ -290,7 +291,8 @@ impl<E> CauseSearch<'_, E> {
                 }
             }
         }
-        let (mut reruns, mut is_open) = (Vec::new(), false);
+        let mut reruns = Vec::new();
+        let mut is_open = false;
         for (Attempt { reliefs, after }, evidence) in self.attempts.drain(..).zip(evidence) {
             let rerun = Rerun { reliefs, effects: evidence.effects() };
             is_open |= rerun.with_verdict(EffectVerdict::Inconclusive).next().is_some();

@@ -19,7 +19,8 @@ pub(crate) fn needed_together<E>(
     let Some(best) = test(suspects)?.filter(|&removed| removed >= least) else {
         return Ok(Vec::new());
     };
-    let (mut needed, enough) = (suspects.to_vec(), least.max(best - MIN_RELIEF));
+    let mut needed = suspects.to_vec();
+    let enough = least.max(best - MIN_RELIEF);
     for index in (0..suspects.len()).rev() {
         let mut others = needed.clone();
         others.remove(index);

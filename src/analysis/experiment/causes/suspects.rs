@@ -53,9 +53,10 @@ pub(super) fn only_moves_calls(relief: &Relief) -> bool {
 
 /// Returns the single changes to try, in the order of their kinds.
 pub(super) fn list(site: &LoadedScenario, results: &Results) -> Vec<Relief> {
-    let (scenario, findings) = (&site.scenario, &results.record.findings);
-    let (mut suspects, is_loaded) =
-        (incidents(scenario, findings), findings.harms.iter().any(depends_on_load));
+    let scenario = &site.scenario;
+    let findings = &results.record.findings;
+    let mut suspects = incidents(scenario, findings);
+    let is_loaded = findings.harms.iter().any(depends_on_load);
     for source in
         scenario.active_traffic().filter(|source| is_loaded && has_batches(scenario, source))
     {
@@ -95,7 +96,8 @@ pub(super) fn list(site: &LoadedScenario, results: &Results) -> Vec<Relief> {
 fn incidents(scenario: &Scenario, findings: &RunFindings) -> Vec<Relief> {
     let end = scenario.measured_window().until;
     let ends = findings.harms.iter().map(|harm| harm.window.map_or(end, |window| window.until));
-    let (last, mut incidents) = (ends.max().unwrap_or(Time::ZERO), Vec::<Relief>::new());
+    let last = ends.max().unwrap_or(Time::ZERO);
+    let mut incidents = Vec::<Relief>::new();
     for fault in scenario.active_faults() {
         let has_struck = match fault.when.earliest() {
             Some(start) => start <= last,
@@ -146,7 +148,8 @@ fn far_ends(scenario: &Scenario, findings: &RunFindings) -> Option<Relief> {
 
 /// Returns whether a `kind` of capacity was ever used up, or harmed faxes waited for it.
 fn was_short(kind: ReliefKind, Results { record }: &Results) -> bool {
-    let (findings, mut servers) = (&record.findings, record.servers.iter());
+    let findings = &record.findings;
+    let mut servers = record.servers.iter();
     match kind {
         ReliefKind::Lines => {
             has_waited(findings, Cause::Line)
@@ -182,7 +185,8 @@ fn has_waited(findings: &RunFindings, cause: Cause) -> bool {
 
 /// Returns the options of each setting that may help, the mildest first.
 fn advice(site: &LoadedScenario, Results { record }: &Results) -> Vec<Vec<String>> {
-    let (servers, mut settings) = (&site.scenario.servers, Vec::new());
+    let servers = &site.scenario.servers;
+    let mut settings = Vec::new();
     if site.scenario.requires_second_copy() && !record.findings.outages.is_empty() {
         settings.push(vec![ACCEPT_ONE_COPY.to_owned()]);
     }

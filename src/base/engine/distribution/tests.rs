@@ -59,7 +59,9 @@ fn sample_means_and_variances_match_theory() {
         assert!((distribution.mean() - mean).abs() < 1e-12, "{name}");
         let mut stream = RandomStreams::new(1993, 0).stream(name);
         // The moments are taken about the theoretical mean.
-        let (mut first_moment, mut second_moment, mut fourth_moment) = (0.0, 0.0, 0.0);
+        let mut first_moment = 0.0;
+        let mut second_moment = 0.0;
+        let mut fourth_moment = 0.0;
         for _ in 0..SAMPLES {
             let deviation = distribution.sample(&mut stream) - mean;
             let square = deviation * deviation;

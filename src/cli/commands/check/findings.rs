@@ -213,7 +213,8 @@ impl<'s> Findings<'s> {
         for (name, text) in self.violations.iter().flat_map(|violation| &violation.files) {
             writer.add_text(name, text)?;
         }
-        let (system, mut never) = (&self.describe_system(), Vec::new());
+        let system = &self.describe_system();
+        let mut never = Vec::new();
         for kind in MarkKind::ALL {
             never.extend(self.marks.missing(kind, &self.space.system.policy));
         }

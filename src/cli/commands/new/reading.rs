@@ -112,7 +112,8 @@ fn describe_rules(reading: &Reading) -> String {
 
 /// Says how many servers a log of several files has.
 fn describe_files(log: &CallLog) -> String {
-    let (files, servers) = (log.file_count(), LogServers::new(log).names.len());
+    let files = log.file_count();
+    let servers = LogServers::new(log).names.len();
     if files == 1 {
         return String::new();
     }
@@ -124,7 +125,8 @@ fn describe_files(log: &CallLog) -> String {
 
 /// Joins `entries` with commas after `label`, and breaks lines only between entries.
 fn wrap_list(label: &str, entries: impl Iterator<Item = String>) -> String {
-    let (mut text, mut column) = (label.to_owned(), label.len());
+    let mut text = label.to_owned();
+    let mut column = label.len();
     for (index, entry) in entries.enumerate() {
         let length = entry.chars().count() + 2;
         if index > 0 {

@@ -286,7 +286,8 @@ impl SiteParameters {
     /// an extra line.
     fn write_servers(&self, writer: &mut ScenarioWriter) {
         let Self { servers, lines, .. } = *self;
-        let (lines_per_server, remainder) = (lines / servers, lines % servers);
+        let lines_per_server = lines / servers;
+        let remainder = lines % servers;
         if servers > 1 {
             let mut comment = format!(
                 "{servers} servers, {SERVER_NAME}1 to {SERVER_NAME}{servers}, each with its own clients."

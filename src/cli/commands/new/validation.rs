@@ -22,7 +22,8 @@ pub(super) const REPLAY_FILE: &str = "replay.toml";
 /// Summarizes the contents of a log and lists the information that it lacks. A log's capabilities
 /// are the details that it records.
 pub(super) fn summarize_log(site: &SiteLog) -> String {
-    let (log, capabilities) = (&site.log, site.recorded_details());
+    let log = &site.log;
+    let capabilities = site.recorded_details();
     let overall = site.summary();
     let busy_calls = log.calls.iter().filter(|call| call.outcome == CallOutcome::Busy).count();
     let pluralize = |number: usize, singular: &str, plural: &str| {
@@ -138,11 +139,14 @@ pub(super) fn compare(site: &SiteLog, replay_command: &str) -> Result<Validation
     let test = HoldoutTest::new(site)?;
     let run = |&seed: &u64, progress: &mut dyn FnMut(Time) -> bool| test.run(seed, progress);
     let runs = runner::run_parallel(&SEEDS, None, "runs", run)?;
-    let (overall, holdout) = (site.summary(), test.holdout());
+    let overall = site.summary();
+    let holdout = test.holdout();
     let comparisons = test.compare(&overall, &runs);
-    let (mut rows, mut failures) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut failures = Vec::new();
     for comparison in &comparisons {
-        let (statistic, label) = (comparison.statistic, label(comparison.statistic, site));
+        let statistic = comparison.statistic;
+        let label = label(comparison.statistic, site);
         let [whole, logged, simulated] =
             [statistic.value(&overall), comparison.logged, comparison.simulated]
                 .map(|value| format_value(statistic, value));
@@ -203,7 +207,8 @@ fn find_shortfall(site: &SiteLog) -> Result<Option<Shortfall>, Failure> {
 
 /// Gives the lines that the logged calls need, and the commands that size by replay.
 fn replay_advice(site: &SiteLog, overall: &SiteSummary, replay_command: &str) -> String {
-    let (lines, percent) = (overall.blocking.lines_for(TARGET_BLOCKING), TARGET_BLOCKING * 100.0);
+    let lines = overall.blocking.lines_for(TARGET_BLOCKING);
+    let percent = TARGET_BLOCKING * 100.0;
     let names = site.replay_server_names();
     // Calls that are spread evenly over their minute overlap differently than they did.
     let about = if site.recorded_details().has_seconds { "" } else { "about " };
@@ -296,7 +301,8 @@ fn comparison_notes(
     }
     .to_owned()];
     if let Some(holdout) = holdout {
-        let (compared, uncovered) = (holdout.included_hours(), site.uncovered_hours(holdout));
+        let compared = holdout.included_hours();
+        let uncovered = site.uncovered_hours(holdout);
         if uncovered > 0 {
             notes.push(format!(
                 "It covers {compared} h. For the other {uncovered} h, the earlier days have no weekend \

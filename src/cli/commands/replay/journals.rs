@@ -60,7 +60,8 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     let is_outdated = revision != Some(REVISION) && !journals.has_ended_early();
     let divergence = journals.into_divergence(&scenario);
     if let Some((at, _)) = divergence.as_ref().filter(|_| is_outdated) {
-        let (elapsed, origin) = (format::instant(*at), super::describe_other_revision(revision));
+        let elapsed = format::instant(*at);
+        let origin = super::describe_other_revision(revision);
         let description = format!("the run cannot be reproduced beyond {elapsed}. {origin}");
         if let None | Some(ReplayFormat::Trace(TraceFormat::Text | TraceFormat::Story)) =
             replay.format
@@ -104,8 +105,8 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     match checked_run.broken {
         None => Ok(()),
         Some(violation) => {
-            let (elapsed, description) =
-                (format::instant(checked_run.end), super::describe_violation(&violation));
+            let elapsed = format::instant(checked_run.end);
+            let description = super::describe_violation(&violation);
             let message = format_args!("an invariant is violated after {elapsed}: {description}");
             Err(Failure::new(Exit::CheckFailed, message))
         }
@@ -146,8 +147,8 @@ fn list_entries(scenario: &Scenario, folder: &Path) -> Result<String, Failure> {
     let mut text =
         format!("The journals have {}:\n", pluralise(entries.len() as u64, "step", "steps"));
     for (server, entry) in entries {
-        let (elapsed, name) =
-            (format::instant(Time::from_nanos(entry.at)), scenario.server_name(server));
+        let elapsed = format::instant(Time::from_nanos(entry.at));
+        let name = scenario.server_name(server);
         let recorded = serde_json::to_string(&entry).unwrap_or_default();
         let _ = writeln!(text, "{elapsed}  {name}  {recorded}");
     }
@@ -186,7 +187,8 @@ impl JournalChecker {
             entries.next().map(|entry| (server, Time::from_nanos(entry.at), Some(entry)))
         });
         let (server, at, entry) = self.first_mismatch.or(leftover)?;
-        let (name, elapsed) = (scenario.server_name(server), format::instant(at));
+        let name = scenario.server_name(server);
+        let elapsed = format::instant(at);
         let message = match entry {
             None => {
                 format!(

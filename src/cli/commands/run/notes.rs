@@ -76,8 +76,8 @@ fn note_skipped_input(scenario: &Scenario) {
     let end = Time::ZERO + scenario.length;
     for traffic in &scenario.traffic {
         let Arrivals::Log(replay) = &traffic.arrivals else { continue };
-        let (row_count, late_count) =
-            (replay.rows.len(), replay.rows.iter().filter(|row| row.at > end).count());
+        let row_count = replay.rows.len();
+        let late_count = replay.rows.iter().filter(|row| row.at > end).count();
         // If all rows are late, the scenario's caveats name this traffic.
         if traffic.active && (1..row_count).contains(&late_count) {
             screen::print_message(&format!(

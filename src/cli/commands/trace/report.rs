@@ -43,7 +43,8 @@ impl Trace {
             command.blake3 = Some(loaded.input_hash(text));
         }
         let Some(mut report) = self.report.start(&command)? else { return Ok(0) };
-        let (run, job) = (ScenarioRun::new(scenario, &ConsoleDriver), self.job.map(JobId));
+        let run = ScenarioRun::new(scenario, &ConsoleDriver);
+        let job = self.job.map(JobId);
         let messages = collect_messages(&run, job)?;
         let actual: Vec<_> = messages
             .iter()

@@ -174,7 +174,8 @@ impl BitWriter {
     }
 
     fn write_1d_line(&mut self, line: &[u32], width: u32) {
-        let (mut start, mut is_black) = (0, false);
+        let mut start = 0;
+        let mut is_black = false;
         for &end in line.iter().chain([&width]) {
             self.write_run(is_black, end - start);
             (start, is_black) = (end, !is_black);
@@ -186,11 +187,13 @@ impl BitWriter {
         let mut reference = ReferenceLine { changes: reference, width, cursor: 0 };
         let change_at = |index: usize| line.get(index).copied().unwrap_or(width);
         // a0 is `None` before the first pixel, and `None` compares as less than any position.
-        let (mut a0, mut a1_index) = (None, 0);
+        let mut a0 = None;
+        let mut a1_index = 0;
         while a0 < Some(width) {
             // The colour at a0 is black after an odd number of changes.
             let (b1, b2) = reference.find_b1_b2(a0, a1_index % 2 == 1);
-            let (a1, a2) = (change_at(a1_index), change_at(a1_index + 1));
+            let a1 = change_at(a1_index);
+            let a2 = change_at(a1_index + 1);
             let offset = a1 as i32 - b1 as i32;
             let mode = match offset {
                 _ if b2 < a1 => CodingMode::Pass,
@@ -344,7 +347,9 @@ impl BitReader<'_> {
 
     /// Decodes a one-dimensional line into its changes.
     fn read_1d_line(&mut self, width: u32) -> Option<DecodedLine> {
-        let (mut line, mut at, mut is_black) = (Vec::new(), 0, false);
+        let mut line = Vec::new();
+        let mut at = 0;
+        let mut is_black = false;
         while at < width {
             at = self.read_run(is_black)?.checked_add(at)?;
             push_change(&mut line, at);
@@ -356,7 +361,9 @@ impl BitReader<'_> {
     /// Decodes a two-dimensional line into its changes, given those of the line above.
     fn read_2d_line(&mut self, reference: &[u32], width: u32) -> Option<DecodedLine> {
         let mut reference = ReferenceLine { changes: reference, width, cursor: 0 };
-        let (mut line, mut a0, mut is_black) = (Vec::new(), None, false);
+        let mut line = Vec::new();
+        let mut a0 = None;
+        let mut is_black = false;
         while a0 < Some(width) {
             let (b1, b2) = reference.find_b1_b2(a0, is_black);
             // The longest mode code word has 7 bits.

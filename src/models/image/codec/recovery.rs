@@ -35,7 +35,8 @@ fn decode_delimited(
     width: u32,
     height: u32,
 ) -> DecodedLines {
-    let (mut bitmap, mut damaged) = (Bitmap::new(width), Vec::new());
+    let mut bitmap = Bitmap::new(width);
+    let mut damaged = Vec::new();
     let mut reference = Vec::new();
     // Some programs omit the EOL before the first line. Anything else before the first EOL is
     // noise.
@@ -84,7 +85,8 @@ fn decode_undelimited(
     width: u32,
     height: u32,
 ) -> DecodedLines {
-    let (mut bitmap, mut damaged) = (Bitmap::new(width), Vec::new());
+    let mut bitmap = Bitmap::new(width);
+    let mut damaged = Vec::new();
     let mut reference = Vec::new();
     while bitmap.height() < height {
         let line = match reader.start_line(scheme, false) {

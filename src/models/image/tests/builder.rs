@@ -70,7 +70,8 @@ pub(super) fn build(pages: &[TestPage], is_big_endian: bool, is_bigtiff: bool) -
     let mut pointer = file.len();
     file.extend(number(0, offset_size));
     for TestPage { tags, blocks } in pages {
-        let (mut tags, mut offsets) = (tags.clone(), Vec::new());
+        let mut tags = tags.clone();
+        let mut offsets = Vec::new();
         for block in blocks {
             offsets.push(file.len() as u64);
             file.extend(block);
@@ -125,7 +126,8 @@ pub(super) fn compress(bytes: &[u8], compression: u64) -> Vec<u8> {
 
 /// Returns an image of ragged vertical strokes, so that most rows resemble the row above.
 pub(super) fn strokes(rng: &mut ChaCha8Rng, width: u32, height: u32) -> Bitmap {
-    let (mut image, mut changes) = (Bitmap::new(width), Vec::new());
+    let mut image = Bitmap::new(width);
+    let mut changes = Vec::new();
     for row in 0..height {
         if row % 7 == 0 {
             changes = (0..40).map(|_| rng.random_range(0..width)).collect();

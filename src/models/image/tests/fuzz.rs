@@ -29,7 +29,8 @@ fn awkward_number(rng: &mut ChaCha8Rng) -> u64 {
 /// Returns a valid page that repeats one strip or tile.
 fn valid_page(rng: &mut ChaCha8Rng) -> TestPage {
     use EncodingScheme::{CcittRle, Mh, Mmr, Mr};
-    let (width, height) = (rng.random_range(1..80), rng.random_range(1..12));
+    let width = rng.random_range(1..80);
+    let height = rng.random_range(1..12);
     let mut planes = 1;
     let page = if rng.random() {
         let scheme = *[Mh, Mr(2), Mr(4), Mmr, CcittRle].choose(rng).unwrap();
@@ -48,8 +49,10 @@ fn valid_page(rng: &mut ChaCha8Rng) -> TestPage {
         page.blocks[0] = compress(&page.blocks[0], compression);
         page.with(259, &[compression]).with(317, &[rng.random_range(1..=2)])
     };
-    let (width, height) = (u64::from(width), u64::from(height));
-    let (across, down) = (rng.random_range(1..=3), rng.random_range(1..=3));
+    let width = u64::from(width);
+    let height = u64::from(height);
+    let across = rng.random_range(1..=3);
+    let down = rng.random_range(1..=3);
     let mut page = match across {
         1 => page.with(278, &[height]),
         _ => page.with(322, &[width]).with(323, &[height]),
@@ -80,7 +83,8 @@ fn mutate_bytes(rng: &mut ChaCha8Rng, bytes: &mut Vec<u8>) {
 /// Returns a valid file, and a copy with mutations in its tags, its image data or anywhere.
 fn valid_and_mutated_file(rng: &mut ChaCha8Rng) -> [Vec<u8>; 2] {
     let mut pages: Vec<_> = (0..rng.random_range(1..=2)).map(|_| valid_page(rng)).collect();
-    let (is_big_endian, is_bigtiff) = (rng.random(), rng.random());
+    let is_big_endian = rng.random();
+    let is_bigtiff = rng.random();
     let valid = build(&pages, is_big_endian, is_bigtiff);
     let mut file_mutations = 0;
     for _ in 0..rng.random_range(1..=4) {
@@ -109,9 +113,11 @@ fn valid_and_mutated_file(rng: &mut ChaCha8Rng) -> [Vec<u8>; 2] {
 #[test]
 fn mutated_files_are_read_or_refused_without_a_panic() {
     let setting = |name, default| std::env::var(name).map_or(default, |it| it.parse().unwrap());
-    let (first, runs): (u64, u64) =
-        (setting("FAXSIM_TIFF_SEED", 0), setting("FAXSIM_TIFF_RUNS", 1_000));
-    let (mut clean, mut damaged, mut refused) = (0, 0, 0);
+    let first: u64 = setting("FAXSIM_TIFF_SEED", 0);
+    let runs: u64 = setting("FAXSIM_TIFF_RUNS", 1_000);
+    let mut clean = 0;
+    let mut damaged = 0;
+    let mut refused = 0;
     let read_notes = |file: &[u8]| {
         read_each(file, &mut |page| {
             assert!(Bitmap::is_valid_size(page.bitmap().width(), page.bitmap().height()));

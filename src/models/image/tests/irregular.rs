@@ -81,7 +81,9 @@ fn group_4_continues_after_an_overlong_line_only_if_the_data_stays_in_step() {
 
 #[test]
 fn group_3_survives_stray_and_missing_end_of_line_codes() {
-    let (eol, white, striped) = ("000000000001", "010011011 00110101", "1011 11 011000 01011011");
+    let eol = "000000000001";
+    let white = "010011011 00110101";
+    let striped = "1011 11 011000 01011011";
     let stripe = vec![4, 2];
     let read_lines = |digits: String| {
         read_one(&TestPage::new(WIDTH, 4, pack(&digits)).with(259, &[3]).to_file())
@@ -148,7 +150,8 @@ fn all_eight_orientations_are_turned_upright() {
         let is_sideways = matches!(row_side, "left" | "right");
         let size = if is_sideways { (height, WIDTH) } else { (WIDTH, height) };
         let stored = bitmap_from_fn(size.0, size.1, |column, row| {
-            let (mut x, mut y) = (0, 0);
+            let mut x = 0;
+            let mut y = 0;
             for (side, distance) in [(row_side, row), (column_side, column)] {
                 match side {
                     "left" => x = distance,
@@ -196,7 +199,8 @@ fn palette_values_may_have_any_size() {
 
 #[test]
 fn tile_may_hold_much_more_than_the_page() {
-    let (rng, image) = (&mut rng(11), strokes(&mut rng(11), WIDTH, 1));
+    let image = strokes(&mut rng(11), WIDTH, 1);
+    let rng = &mut rng(11);
     let padding = (0..255 * image.row_len()).map(|_| rng.random());
     let tile: Vec<u8> = image.bytes().iter().copied().chain(padding).collect();
     for compression in [1, 5, 8, 32_773] {

@@ -122,11 +122,13 @@ fn reads_tiles_and_bigtiff() {
     if !tools::is_installed("tiffcp") {
         return;
     }
-    let (folder, rng) = (TempDir::new().unwrap(), &mut rng(7));
+    let folder = TempDir::new().unwrap();
+    let rng = &mut rng(7);
     for compression in ["none", "packbits", "lzw", "zip", "g3:1d", "g3:2d", "g4"] {
         for container in ["-L", "-L -8", "-B -8 -f lsb2msb"] {
             // Tiles reach past the right and bottom edges of most of these images.
-            let (width, height) = (rng.random_range(1..2_000), rng.random_range(1..80));
+            let width = rng.random_range(1..2_000);
+            let height = rng.random_range(1..80);
             let file = TestPage::uncompressed(&strokes(rng, width, height)).to_file();
             let [tile_width, tile_height] = [40, 4].map(|most| 16 * rng.random_range(1..most));
             let expected = read(&file).unwrap();
@@ -144,7 +146,9 @@ fn greyscale_and_colour_match_libtiff_in_every_layout() {
     if !tools::is_installed("tiffcp") {
         return;
     }
-    let (folder, rng, height) = (TempDir::new().unwrap(), &mut rng(8), 18);
+    let folder = TempDir::new().unwrap();
+    let rng = &mut rng(8);
+    let height = 18;
     for format @ (_, bits, samples, _) in SHADED_FORMATS {
         let file = shaded_noise(rng, format, WIDTH, height).to_file();
         let (ours, notes) = read_one(&file);
@@ -192,7 +196,9 @@ fn noise_spoils_only_the_lines_that_depend_on_it_and_is_noted_whenever_libtiff_w
     if !tools::is_installed("tiffcp") {
         return;
     }
-    let (folder, height, mut warning_count) = (TempDir::new().unwrap(), 40, 0);
+    let folder = TempDir::new().unwrap();
+    let height = 40;
+    let mut warning_count = 0;
     for seed in 0..120 {
         let rng = &mut rng(seed);
         let image = strokes(rng, WIDTH, height);
@@ -235,7 +241,8 @@ fn corrupt_deflate_strip_is_never_read_as_intact() {
     if !tools::is_installed("tiffcp") {
         return;
     }
-    let (folder, rng) = (TempDir::new().unwrap(), &mut rng(9));
+    let folder = TempDir::new().unwrap();
+    let rng = &mut rng(9);
     let image = strokes(rng, WIDTH, 30);
     let file = tiffcp(folder.path(), &TestPage::uncompressed(&image).to_file(), "-c zip -r 10");
     let strip = first_strip(&file);

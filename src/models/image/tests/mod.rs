@@ -32,7 +32,8 @@ const SCHEMES: [EncodingScheme; 5] = [
 fn image_from_runs(width: u32, rows: &[Vec<u32>]) -> Bitmap {
     let mut image = Bitmap::new(width);
     for runs in rows {
-        let (mut row, mut at) = (vec![0; image.row_len()], 0);
+        let mut row = vec![0; image.row_len()];
+        let mut at = 0;
         for (run, is_black) in runs.iter().zip([false, true].into_iter().cycle()) {
             let end = (at + run).min(width);
             if is_black && end > at {
@@ -239,7 +240,8 @@ fn sample_pages_are_distinct_and_of_realistic_size() {
     // The longest labels must not cause a panic.
     let _ = sample_page(u64::MAX, u32::MAX);
     // The encoded size lies between those of the sparsest and the densest ITU chart.
-    let (sizes, charts) = (sample_page(1, 1).sizes(), ["itu2", "itu4"]);
+    let sizes = sample_page(1, 1).sizes();
+    let charts = ["itu2", "itu4"];
     let [sparsest, densest] = charts.map(|name| charts::lookup(name, Resolution::Fine).unwrap());
     for coding in Coding::ALL {
         let size = sizes.encoded(coding);

@@ -54,7 +54,8 @@ impl<'a> BlockReader<'a> {
             Compression::read(directory).map_err(|it| unsupported(it, Remedy::Tiffcp))?;
         let format =
             PixelFormat::read(directory).map_err(|it| unsupported(it, Remedy::ImageMagick))?;
-        let (mut planes, mut has_predictor) = (1, false);
+        let mut planes = 1;
+        let mut has_predictor = false;
         if let PixelFormat::Shaded(shades) = &format {
             let Compression::Stream(method) = compression else { return Err(corrupt()) };
             if directory.value(tag::PLANAR_CONFIGURATION) == Some(2) {
@@ -117,8 +118,8 @@ impl<'a> BlockReader<'a> {
                     lines[row as usize] = lines[row as usize].max(LineState::Damaged);
                 }
                 lines[bitmap.height() as usize..].fill(LineState::Missing);
-                let (left, top) =
-                    (column as u32 * self.block_width, band as u32 * self.block_height);
+                let left = column as u32 * self.block_width;
+                let top = band as u32 * self.block_height;
                 page.draw(&bitmap, left, top);
             }
         }
@@ -194,7 +195,8 @@ impl<'a> BlockReader<'a> {
         bitmap: &mut Bitmap,
     ) -> io::Result<()> {
         let mut readers: Vec<_> = planes.iter().map(|bytes| method.decompress(bytes)).collect();
-        let (mut stored, mut samples) = (vec![0; self.row_len()], Vec::new());
+        let mut stored = vec![0; self.row_len()];
+        let mut samples = Vec::new();
         for _ in 0..rows {
             let PixelFormat::Shaded(shades) = &self.format else {
                 readers[0].read_exact(&mut stored)?;

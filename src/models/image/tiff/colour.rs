@@ -51,8 +51,8 @@ impl PixelFormat {
     /// Returns a page's pixel format. The error describes an unsupported format.
     pub(super) fn read(directory: &Directory) -> Result<Self, String> {
         let value_or = |tag_id, default| directory.value(tag_id).unwrap_or(default);
-        let (bits, samples) =
-            (value_or(tag::BITS_PER_SAMPLE, 1), value_or(tag::SAMPLES_PER_PIXEL, 1));
+        let bits = value_or(tag::BITS_PER_SAMPLE, 1);
+        let samples = value_or(tag::SAMPLES_PER_PIXEL, 1);
         let is_bilevel = bits == 1 && samples == 1;
         // Without the tag, assume a fax, or else what libtiff does (`TIFFRGBAImageBegin`).
         let usual = if is_bilevel { 0 } else { 1 + u32::from(samples >= 3) };
@@ -96,7 +96,8 @@ impl PixelFormat {
             None if photometric == 2 => Some(Alpha::Associated),
             _ => None,
         };
-        let (bits, samples) = (bits as usize, samples as usize);
+        let bits = bits as usize;
+        let samples = samples as usize;
         let is_little_endian = directory.file.is_little_endian;
         Ok(Self::Shaded(Shades { bits, samples, model, alpha, is_little_endian }))
     }

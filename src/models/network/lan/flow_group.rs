@@ -64,7 +64,8 @@ impl FlowGroup {
         let virtual_work = self.virtual_work_at(now);
         // A transfer can end partway through a nanosecond, but `virtual_work` advances by whole
         // nanoseconds. Subtract the work that this would credit to transfers after their end.
-        let (mut overshoot, mut index) = (0, 0);
+        let mut overshoot = 0;
+        let mut index = 0;
         while let Some(transfer) = self.transfers.get(index)
             && transfer.finish_work < virtual_work
         {
@@ -153,7 +154,8 @@ mod tests {
 
     #[test]
     fn advancing_in_steps_equals_advancing_at_once() {
-        let (mut at_once, mut in_steps) = (group_of_two(2_000), group_of_two(2_000));
+        let mut at_once = group_of_two(2_000);
+        let mut in_steps = group_of_two(2_000);
         let total_work: u128 =
             [11, 20, 100, 1_111].into_iter().map(|nanos| in_steps.advance(at(nanos))).sum();
         assert_eq!(at_once.progress(at(1_111)), total_work);

@@ -400,7 +400,8 @@ impl<K: Copy> FluidNetwork<K> {
                 continue;
             }
             self.advance_group(group, now);
-            let (old, new) = (self.paths.get(group), paths.get(group));
+            let old = self.paths.get(group);
+            let new = paths.get(group);
             release_shares(old, count, &mut self.resources);
             acquire_shares(new, count, &mut self.resources);
             for &hop in &old.hops {

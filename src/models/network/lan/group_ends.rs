@@ -82,7 +82,8 @@ mod tests {
         fn first_is_the_minimum_of_all_ends(
             changes in prop::collection::vec((0..20_u32, prop::option::of(0..30_u64)), 1..200),
         ) {
-            let (mut ends, mut expected) = (GroupEnds::new(20), [None; 20]);
+            let mut ends = GroupEnds::new(20);
+            let mut expected = [None; 20];
             for (group, end) in changes {
                 let end = end.map(Time::from_nanos);
                 match end {

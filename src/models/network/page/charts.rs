@@ -80,8 +80,8 @@ mod tests {
                 assert!(page.mmr < page.mr && page.mr < page.mh && page.mh < page.raw, "{name}");
             }
             for encoding in Coding::ALL {
-                let (standard_size, fine_size) =
-                    (standard.encoded(encoding).get(), fine.encoded(encoding).get());
+                let standard_size = standard.encoded(encoding).get();
+                let fine_size = fine.encoded(encoding).get();
                 assert!(
                     standard_size < fine_size && fine_size <= 2 * standard_size + 100,
                     "{name} {encoding}"

@@ -97,7 +97,8 @@ mod tests {
             bytes in 1..1_u64 << 30,
             source in resolution(),
         ) {
-            let (size, higher_density) = (Bytes::new(bytes), (60_000, 60_000));
+            let size = Bytes::new(bytes);
+            let higher_density = (60_000, 60_000);
             let round_trip = scale(
                 scale(size, source.pels_per_100_inches(), higher_density),
                 higher_density,

@@ -211,7 +211,8 @@ impl NodeInput {
         };
         let fax = Fax::new(request, header);
         let Node::Server(from) = from else { return Some(Self::FaxSubmitted { job, fax }) };
-        let (transfer, purpose) = (header.round, header.purpose.into());
+        let transfer = header.round;
+        let purpose = header.purpose.into();
         Some(Self::FaxTransferred { job, from: from.0, transfer, fax, rendered, purpose })
     }
 

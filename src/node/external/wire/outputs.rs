@@ -343,7 +343,8 @@ impl NodeOutput {
                 Output::Send { to: Node::Server(ServerId(to)), message, way: via.into() }
             }
             Self::Reserve { job, peer, ref parts, bytes } => {
-                let (parts, line) = (Part::set(parts), protocol::Part::Line);
+                let parts = Part::set(parts);
+                let line = protocol::Part::Line;
                 let about = RequestTopic::Trouble(if parts.has(line) {
                     line
                 } else {

@@ -204,7 +204,8 @@ impl SpoolerInfo {
             limit_of[status as usize] = limit;
         }
         // For each status, the server's own faxes and those from peers.
-        let (mut seen, mut faxes) = ([[0; 2]; Status::COUNT], Vec::new());
+        let mut seen = [[0; 2]; Status::COUNT];
+        let mut faxes = Vec::new();
         for fax in spooler.faxes().map(FaxInfo::from) {
             let count = &mut seen[fax.status as usize][usize::from(fax.from.is_some())];
             *count += 1;

@@ -58,7 +58,8 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the driver's notice that it holds a line for the dial.
     pub(in super::super) fn on_line_held(&mut self, id: JobId) {
-        let (confirms_dials, is_replicating) = (self.settings.copies > 1, self.is_replicating());
+        let confirms_dials = self.settings.copies > 1;
+        let is_replicating = self.is_replicating();
         match self.outbound(id).filter(|it| confirms_dials && it.phase == SendPhase::Calling) {
             Some(outbound) if is_replicating => {
                 outbound.phase = SendPhase::Committing { holds_line: true }

@@ -73,7 +73,10 @@ enum Request {
 
 impl Member {
     pub(super) const fn new(id: ServerId, since: u32) -> Self {
-        let (voted, release, sent, unanswered) = (None, None, None, None);
+        let voted = None;
+        let release = None;
+        let sent = None;
+        let unanswered = None;
         Self {
             id,
             since,
@@ -273,7 +276,8 @@ impl Replica {
     fn start_release(&mut self, index: usize, keeps_record: bool) {
         let Role::Owner(ownership) = &mut self.role else { return };
         let member = &mut ownership.members[index];
-        let (term, version) = (self.record.term, self.record.version);
+        let term = self.record.term;
+        let version = self.record.version;
         member.release = Some(Release { term, version, keeps_record, is_withdrawal: false });
         member.may_have_document = member.may_hold();
         (member.has_document, member.since) = (false, version + 1);
@@ -444,12 +448,15 @@ impl<O: Outbox> StepContext<'_, O> {
     /// peer to which the fax is being handed over.
     fn review_members(&mut self, id: JobId, successor: Option<ServerId>) -> Option<ServerId> {
         let drops_tombstones = self.has_mutant(Mutant::TombstoneDroppedEarly);
-        let (own_id, peers) = (self.server.setup.id, &self.server.peers);
+        let own_id = self.server.setup.id;
+        let peers = &self.server.peers;
         let keeps_arbiters =
             self.fenced_ownership(id).is_some_and(|owned| owned.may_have_rival(peers));
         let replica = self.server.replicas.get_mut(id)?;
-        let (version, progress) = (replica.record.version, replica.record.progress);
-        let (has_document, is_closed) = (replica.has_document, progress.phase == Phase::Closed);
+        let version = replica.record.version;
+        let progress = replica.record.progress;
+        let has_document = replica.has_document;
+        let is_closed = progress.phase == Phase::Closed;
         let ownership = replica.ownership_mut()?;
         if drops_tombstones && is_closed {
             ownership.members.retain(|it| !peers::is_dead(peers, it.id));
@@ -508,7 +515,8 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn update_members(&mut self, id: JobId, is_repeat: bool) {
         let successor = self.job(id).and_then(|job| job.helper_link()).map(|link| link.peer);
         let witness = self.review_members(id, successor);
-        let (blocking, arbiter) = (self.blocking_holders(id), self.awaited_arbiter(id));
+        let blocking = self.blocking_holders(id);
+        let arbiter = self.awaited_arbiter(id);
         for &peer in &blocking {
             self.begin_bypass(peer);
         }
@@ -519,7 +527,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let size = unaccepted_job.map_or(Bytes::ZERO, |job| job.size);
         let peers = &self.server.peers;
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
-        let (record, is_verified) = (replica.record, replica.is_verified);
+        let record = replica.record;
+        let is_verified = replica.is_verified;
         let lacks_document = is_repeat && !replica.has_document && !replica.phase().is_over();
         let needs_all_votes = !is_verified || replica.needs_verification() || lacks_document;
         let delays_drain = self.server.draining && replica.phase() == Phase::Closed;
@@ -531,7 +540,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let witness = witness.filter(|_| !ownership.has_witness_vote(peers, self.settings));
         let mut requests: SmallVec<(ServerId, Request), 2> = SmallVec::new();
         for member in &mut ownership.members {
-            let (peer, is_mirror) = (Some(member.id), Some(member.id) == mirror);
+            let peer = Some(member.id);
+            let is_mirror = Some(member.id) == mirror;
             // A successor gets the record with its appointment.
             let is_behind = !member.has_voted_for(ownership.settles_at) && peer != successor
                 || (is_mirror || peer == witness) && !member.has_voted_for(ownership.changed_at);

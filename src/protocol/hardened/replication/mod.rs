@@ -408,8 +408,8 @@ impl<O: Outbox> StepContext<'_, O> {
 
     fn on_voter_timeout(&mut self, id: JobId) {
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
-        let (leader, was_unanswered) =
-            (replica.promise.server, std::mem::take(&mut replica.awaits_leader));
+        let leader = replica.promise.server;
+        let was_unanswered = std::mem::take(&mut replica.awaits_leader);
         if replica.has_waiting_sender {
             return self.start_record_claim(id);
         }

@@ -217,7 +217,9 @@ impl<O: Outbox> StepContext<'_, O> {
             Some(result) => Phase::Retrying(result),
             None => Phase::Queued,
         };
-        let (calls, failures, in_doubt) = (outbound.calls, outbound.failures, outbound.in_doubt);
+        let calls = outbound.calls;
+        let failures = outbound.failures;
+        let in_doubt = outbound.in_doubt;
         if let Some(replica) = self.replica(id).filter(|it| !it.phase().is_over()) {
             replica.write(Progress {
                 phase,
@@ -379,11 +381,12 @@ impl<O: Outbox> StepContext<'_, O> {
         let leaves =
             self.server.draining && successor.is_some_and(|it| !it.is_draining) && is_at_rest;
         let can_start = job.is_none() && !replica.needs_verification();
-        let (successor, is_outbound) = (successor.map(|it| it.id), replica.is_outbound());
+        let successor = successor.map(|it| it.id);
+        let is_outbound = replica.is_outbound();
         let may_exist = ownership.members.iter().any(|it| it.has_document || it.is_uncertain());
         let is_reportable = is_outbound && replica.record.progress.is_accepted;
-        let (has_document, needs_verification) =
-            (replica.has_document, replica.needs_verification());
+        let has_document = replica.has_document;
+        let needs_verification = replica.needs_verification();
         if !has_document && self.is_in_call(id) {
             // The end of the call tells whether the fax got through.
             self.out.put(Output::HangUp(id));
@@ -407,7 +410,8 @@ impl<O: Outbox> StepContext<'_, O> {
     fn start_work(&mut self, id: JobId) {
         let Some(replica) = self.replica(id) else { return };
         replica.record.progress.is_accepted = true;
-        let (header, phase) = (replica.header, replica.phase());
+        let header = replica.header;
+        let phase = replica.phase();
         let Some(mut job) = header.and_then(|it| Job::from_message(it, SendPhase::Diagnosing))
         else {
             return;

@@ -173,7 +173,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if !replica.has_document || replica.phase().is_over() {
             return self.cancel_copy_search(id);
         }
-        let (peers, search) = (&self.server.peers, &ownership.search);
+        let peers = &self.server.peers;
+        let search = &ownership.search;
         if let Some(candidate) = search.candidate().and_then(|it| peers::find(peers, it)) {
             let has_alternative =
                 || self.next_candidate(replica, ownership).is_some_and(PeerState::is_on_lan);
@@ -322,7 +323,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a timeout: gives up on a candidate that has not answered or is too slow, or starts a
     /// finished search again.
     pub(super) fn on_search_timeout(&mut self, id: JobId) {
-        let (confirm_after, check_after) = (self.settings.confirm_after, self.settings.check_after);
+        let confirm_after = self.settings.confirm_after;
+        let check_after = self.settings.check_after;
         let has_choice = self.live_peers().nth(1).is_some();
         let sends_once = self.has_mutant(Mutant::CopySentOnce);
         let ownership = self.server.replicas.get_mut(id).and_then(Replica::ownership_mut);

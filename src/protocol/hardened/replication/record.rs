@@ -33,7 +33,8 @@ impl Record {
     /// Returns whether this record replaces `other`. Normally the later one does. But a term that
     /// began without knowing of the acceptance has done nothing, and may yet be withdrawn.
     pub(super) fn outranks(&self, other: &Self) -> bool {
-        let (own, theirs) = (self.progress, other.progress);
+        let own = self.progress;
+        let theirs = other.progress;
         let is_final = own.phase.is_final() || theirs.phase.is_final();
         if self.term != other.term && own.is_accepted != theirs.is_accepted && !is_final {
             own.is_accepted

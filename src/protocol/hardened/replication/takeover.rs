@@ -197,7 +197,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let resends = self.settings.delivery == Delivery::AtLeastOnce
             || self.has_mutant(Mutant::MirrorSendsAgain);
         let hides_call = self.has_mutant(Mutant::ClaimNotMade);
-        let (own_id, peers) = (self.server.setup.id, &self.server.peers);
+        let own_id = self.server.setup.id;
+        let peers = &self.server.peers;
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
         let Role::Claimant(claim) = std::mem::replace(&mut replica.role, Role::VOTER) else {
             return;
@@ -260,7 +261,8 @@ impl<O: Outbox> StepContext<'_, O> {
             others.map(|it| (it.id, it.has_document)).chain([(own_id, replica.has_document)]);
         let members = members.collect();
         replica.record.version += 1;
-        let (record, is_verified) = (replica.record, replica.is_verified);
+        let record = replica.record;
+        let is_verified = replica.is_verified;
         let appointment = Appointment { record, members, is_verified, is_takeover, needs_renewal };
         replica.role = Role::Predecessor(successor, Box::new(appointment));
         self.send_appointment(id, false);
@@ -289,8 +291,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(Replica { role: Role::Predecessor(successor, appointment), .. }) =
             self.replica(id)
         {
-            let (successor, message) =
-                (*successor, RecordMessage::Appoint((**appointment).clone()));
+            let successor = *successor;
+            let message = RecordMessage::Appoint((**appointment).clone());
             self.pstn_fallback_peer = by_phone.then_some(successor);
             self.send_record(successor, id, message);
         }

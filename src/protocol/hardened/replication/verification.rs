@@ -73,7 +73,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(ownership) = self.server.replicas.get(id).and_then(Replica::ownership) else {
             return;
         };
-        let (limit, waited) = (self.settings.give_up_after, ownership.unverified_for + elapsed);
+        let limit = self.settings.give_up_after;
+        let waited = ownership.unverified_for + elapsed;
         let asks_again = self.awaits_unmonitored_vote(ownership);
         if elapsed == limit || asks_again && waited >= limit {
             self.doubt_record(id, false);

@@ -62,8 +62,10 @@ impl TestServer {
     fn new(settings: HardenedSettings) -> Self {
         let policy = Policy::Hardened(settings);
         let peers = vec![ServerId(1), ServerId(2)];
-        let (near, waiting_room) = (Vec::new(), None);
-        let (proxy, call_cost) = (None, Span::ZERO);
+        let near = Vec::new();
+        let waiting_room = None;
+        let proxy = None;
+        let call_cost = Span::ZERO;
         let setup = ServerSetup {
             id: ServerId(0),
             peers,
@@ -148,7 +150,9 @@ impl TestServer {
     /// Makes server 1 request help with `JOB` in `round`, so that the tested server reserves a line
     /// for it. Returns the outputs that include the offer.
     fn reserve_line(&mut self, round: HandoverId) -> Vec<Output> {
-        let (shortage, job, space) = (Part::Line, JOB, Bytes::ZERO);
+        let shortage = Part::Line;
+        let job = JOB;
+        let space = Bytes::ZERO;
         self.receive(1, Message::Notice { trouble: shortage, job, round, room: space });
         let about = RequestTopic::Trouble(shortage);
         let subject = DiagnosisReason::Peer { asker: PEER_1, about, job, round };
@@ -196,7 +200,8 @@ fn document_is_accepted_once_and_only_with_reservation() {
         "x",
         "a duplicate after the job has ended is refused"
     );
-    let (shortage, space) = (Part::Line, Bytes::ZERO);
+    let shortage = Part::Line;
+    let space = Bytes::ZERO;
     let after_stale_notice =
         node.receive(1, Message::Notice { trouble: shortage, job: JOB, round: 1, room: space });
     assert_eq!(after_stale_notice, [], "a stale notice is ignored");
@@ -218,7 +223,11 @@ fn reservation_is_released_when_lease_expires() {
 fn arriving_document_releases_other_reservations_for_its_job() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
     node.reserve_line(1);
-    let (requester, shortage, job, round, space) = (ServerId(2), Part::Line, JOB, 1, Bytes::ZERO);
+    let requester = ServerId(2);
+    let shortage = Part::Line;
+    let job = JOB;
+    let round = 1;
+    let space = Bytes::ZERO;
     node.receive(2, Message::Notice { trouble: shortage, job, round, room: space });
     let subject = DiagnosisReason::Peer {
         asker: requester,
@@ -327,7 +336,9 @@ fn draining_server_refuses_work_and_evacuates_jobs() {
     assert_eq!(sent_letters(&node.finish_diagnosis(&[])), "nn");
     // The only output for an incoming call is to hang up.
     assert_eq!(node.step(Input::Ringing { job: JobId(9), client: CLIENT }).len(), 1);
-    let (shortage, job, space) = (Part::Line, JobId(8), Bytes::ZERO);
+    let shortage = Part::Line;
+    let job = JobId(8);
+    let space = Bytes::ZERO;
     let after_notice =
         node.receive(2, Message::Notice { trouble: shortage, job, round: 1, room: space });
     assert_eq!(sent_letters(&after_notice), "i");

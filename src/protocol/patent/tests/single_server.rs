@@ -45,8 +45,10 @@ struct Harness {
 impl Harness {
     fn new(policy: Policy) -> Self {
         let peers = vec![ServerId(1), ServerId(2)];
-        let (near, waiting_room) = (Vec::new(), None);
-        let (proxy, call_cost) = (None, Span::ZERO);
+        let near = Vec::new();
+        let waiting_room = None;
+        let proxy = None;
+        let call_cost = Span::ZERO;
         let setup = ServerSetup {
             id: ServerId(0),
             peers,
@@ -167,7 +169,9 @@ fn answer_for_another_round_is_ignored() {
 #[test]
 fn request_starts_diagnosis_but_answer_does_not() {
     let mut harness = Harness::new(PATENT);
-    let (shortage, job, round) = (Part::Modem, JobId(9), 1);
+    let shortage = Part::Modem;
+    let job = JobId(9);
+    let round = 1;
     let outputs = harness
         .receive(peer(1), Message::Notice { trouble: shortage, job, round, room: Bytes::ZERO });
     let subject = DiagnosisReason::Peer {

@@ -430,8 +430,10 @@ impl StudyCharts<'_> {
     }
 
     pub(in crate::report) fn single_runs(&self, metric: usize) -> Option<Plot> {
-        let (name, unit) = (self.metric_name(metric), self.study.display_unit(metric));
-        let (group, mut rows) = (&self.study.detailed(self.study.series()).group, Vec::new());
+        let name = self.metric_name(metric);
+        let unit = self.study.display_unit(metric);
+        let group = &self.study.detailed(self.study.series()).group;
+        let mut rows = Vec::new();
         for (member, runs) in &self.details.runs {
             let runs = runs.iter().filter_map(|run| Some(run[metric]? / unit.size)).collect();
             rows.push(Row { runs, ..self.marked_row(group, &[*member], metric) });
@@ -439,8 +441,8 @@ impl StudyCharts<'_> {
         rows.iter().find(|row| row.runs.len() > 1)?;
         let points: Vec<_> =
             rows.iter().flat_map(|row| &row.runs).map(|&value| [value; 3]).collect();
-        let (title, x_title) =
-            (format!("{}: individual runs", metric_heading(name)), &self.axis_title(metric, unit));
+        let title = format!("{}: individual runs", metric_heading(name));
+        let x_title = &self.axis_title(metric, unit);
         let parts = RowPlot {
             size: self.size,
             alt_text: &title,

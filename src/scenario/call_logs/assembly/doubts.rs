@@ -65,7 +65,8 @@ impl CallLog {
         else {
             return Ok(());
         };
-        let (median, position) = (median.as_secs_f64(), column.index + 1);
+        let median = median.as_secs_f64();
+        let position = column.index + 1;
         let advice = format!(
             "give the unit with `columns`, as {}={position}:UNIT, where UNIT is one of {}",
             column.field.name(),
@@ -94,7 +95,8 @@ impl CallLog {
         table: &CdrTable,
         rules: &Rules,
     ) -> Result<(), CallLogError> {
-        let (calls, mut guessed) = (&table.legs, Vec::new());
+        let calls = &table.legs;
+        let mut guessed = Vec::new();
         for call in calls.iter().filter(|call| !call.is_internal()) {
             if let (Some(index), Some(direction)) =
                 (call.rule_for(Aspect::Direction), call.direction)
@@ -128,7 +130,8 @@ impl CallLog {
     /// Returns an error if the rows are the events of calls, as a SIP proxy logs them.
     pub(crate) fn check_events(&self, table: &CdrTable) -> Result<(), CallLogError> {
         use CallField::{CallId, Duration, End, Pages, TalkTime, TotalPages};
-        let (mut seen, mut repeats) = (HashSet::new(), Vec::new());
+        let mut seen = HashSet::new();
+        let mut repeats = Vec::new();
         for call in
             table.legs.iter().filter(|call| call.duration.is_none() && call.routing.ids[0] != 0)
         {
@@ -219,8 +222,8 @@ impl CallLog {
     /// Notes the calls for which the user's fax numbers contradict the record. `rules` are those for the kind.
     pub(crate) fn note_overruled_types(&mut self, table: &CdrTable, rules: &[Rule]) {
         let stated: Vec<_> = rules.iter().filter(|rule| rule.origin.is_stated()).cloned().collect();
-        let (mut matcher, mut overruled) =
-            (Matcher::new(&stated, &table.texts), [Vec::new(), Vec::new()]);
+        let mut matcher = Matcher::new(&stated, &table.texts);
+        let mut overruled = [Vec::new(), Vec::new()];
         for call in &table.legs {
             if let Some(rule) = call.rule_for(Aspect::Kind).map(|index| &rules[index])
                 && rule.origin == Origin::FaxNumbers
@@ -234,7 +237,8 @@ impl CallLog {
             "calls marked as voice count as faxes, because `fax-numbers` has their number",
         ];
         for (note, calls) in notes.into_iter().zip(overruled).filter(|entry| !entry.1.is_empty()) {
-            let (count, examples) = (calls.len(), fax_numbers::name_examples(table, &calls));
+            let count = calls.len();
+            let examples = fax_numbers::name_examples(table, &calls);
             self.reading_mut().warnings.push(format!(
                 "{note}: {count}{examples}; if the marks are right, leave out `fax-numbers`"
             ));

@@ -45,7 +45,8 @@ pub(crate) fn mark_dialled_legs(table: &mut CdrTable) {
 pub(crate) fn join_legs(table: &mut CdrTable) {
     let has_seconds = table.layouts.iter().any(|layout| layout.has_seconds);
     let CdrTable { legs, texts, .. } = table;
-    let (interner, mut reused_ids) = (&texts.strings, HashSet::new());
+    let interner = &texts.strings;
+    let mut reused_ids = HashSet::new();
     let mut groups = Groups((0..legs.len()).collect());
     let max_pause = if has_seconds { MAX_PAUSE } else { Span::from_secs(60) };
     let mut by_id: Vec<(u64, Date, usize)> = Vec::new();
@@ -85,7 +86,8 @@ pub(crate) fn join_legs(table: &mut CdrTable) {
     let mut members: Vec<_> = (0..legs.len()).map(|index| (groups.root(index), index)).collect();
     members.sort_unstable();
     // The first leg of a call is never before the call's place in the result.
-    let (mut call_count, mut call_legs) = (0, Vec::new());
+    let mut call_count = 0;
+    let mut call_legs = Vec::new();
     for call in members.chunk_by(|a, b| a.0 == b.0) {
         call_legs.clear();
         call_legs.extend(call.iter().map(|(_, index)| legs[*index]));
@@ -140,7 +142,8 @@ impl Groups {
     }
 
     fn unite(&mut self, a: usize, b: usize) {
-        let (a, b) = (self.root(a), self.root(b));
+        let a = self.root(a);
+        let b = self.root(b);
         self.0[a.max(b)] = a.min(b);
     }
 

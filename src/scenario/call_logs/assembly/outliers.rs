@@ -65,7 +65,8 @@ impl CallLog {
 
     /// Forgets submission times before `earliest`. The calls themselves are kept.
     fn forget_stray_submissions(&mut self, earliest: Date) {
-        let (mut count, mut first) = (0, None);
+        let mut count = 0;
+        let mut first = None;
         for call in &mut self.calls {
             if call.submitted.take_if(|date| *date < earliest).is_some() {
                 count += 1;
@@ -96,7 +97,8 @@ impl CallLog {
 /// [`MIN_GAP`], than half of the time that the others cover, and than five of their longest gaps.
 fn main_period(starts: &[Date]) -> Option<RangeInclusive<Date>> {
     let margin = tolerated_count(starts.len());
-    let (mut first, mut last) = (margin, starts.len().checked_sub(margin + 1)?);
+    let mut first = margin;
+    let mut last = starts.len().checked_sub(margin + 1)?;
     let gap_after = |index: usize| starts[index + 1].since(starts[index]);
     let half_length = Span::from_nanos(starts[last].since(starts[first]).as_nanos() / 2);
     let longest_gap = (first..last).map(gap_after).max().unwrap_or_default();

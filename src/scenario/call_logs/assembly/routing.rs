@@ -49,8 +49,12 @@ impl Routing {
         did: Option<&str>,
         labels: &mut RowLabels,
     ) -> Self {
-        let (mut call_id, mut linked_id, mut record_id) = (0, 0, 0);
-        let (mut channels, mut types, mut context) = ([""; 2], [None; 2], "");
+        let mut call_id = 0;
+        let mut linked_id = 0;
+        let mut record_id = 0;
+        let mut channels = [""; 2];
+        let mut types = [None; 2];
+        let mut context = "";
         for column in columns {
             let text = row.cell(column.index);
             let end = usize::from(matches!(

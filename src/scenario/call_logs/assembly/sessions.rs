@@ -55,7 +55,8 @@ impl Sessions {
             return;
         }
         let id = attempt.communication_id;
-        let (mut start_window, mut total) = ((date, date + DATE_RESOLUTION), duration);
+        let mut start_window = (date, date + DATE_RESOLUTION);
+        let mut total = duration;
         let latest = self.latest.get(attempt.modem);
         if let Some(session) = latest.filter(|it| it.id == id && it.last_row.0 == row.0) {
             match session.continuation_window(attempt, start_window).filter(|_| !id.is_empty()) {

@@ -70,8 +70,9 @@ impl CallLog {
         (rules, options): (&Rules, &ReadOptions),
         seen: &mut SeenRows,
     ) -> Result<(), CallLogError> {
-        let (layout, log_text, text) =
-            (&table.layouts[layout_index], &file.text, file.text.contents());
+        let layout = &table.layouts[layout_index];
+        let log_text = &file.text;
+        let text = file.text.contents();
         let name = self.files[file.index as usize].clone();
         let encoding_check = EncodingCheck::new(file, &name, layout, rules);
         if let Some(check) = &encoding_check {
@@ -94,8 +95,10 @@ impl CallLog {
         // These rules need no cell that could be invalid.
         let mut exclusions = rules[Aspect::Exclusion].clone();
         exclusions.retain(|rule| rule.tests(Subject::Result) || rule.tests(Subject::Kind));
-        let (mut reader, mut row) = (layout.rows(text), Row::default());
-        let (mut rows, mut is_below_heading) = (0, true);
+        let mut reader = layout.rows(text);
+        let mut row = Row::default();
+        let mut rows = 0;
+        let mut is_below_heading = true;
         // Rows without a date since the last call. They are bad unless they end the file.
         let mut undated: Vec<((u32, u32, u32), String)> = Vec::new();
         while reader.read(&mut row) {

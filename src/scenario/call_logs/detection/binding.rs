@@ -61,7 +61,8 @@ pub(super) fn bind(
 
 /// Returns the index of the one of `tables` that has most of the columns of `text`.
 pub(super) fn best_entry(text: &str, tables: &[TableMapping]) -> usize {
-    let (candidates, mut ranks) = (find_candidates(text), Vec::new());
+    let candidates = find_candidates(text);
+    let mut ranks = Vec::new();
     for (index, table) in tables.iter().enumerate() {
         let found = candidates.iter().find_map(|candidate| locate(table, candidate));
         ranks.push((

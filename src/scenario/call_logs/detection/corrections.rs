@@ -28,7 +28,8 @@ enum Fit {
 
 impl<'a> Corrections<'a> {
     pub(crate) fn new(tables: &'a [TableMapping], texts: &'a [&'a str]) -> Self {
-        let (mut detected, none) = (Vec::new(), TableMapping::default());
+        let mut detected = Vec::new();
+        let none = TableMapping::default();
         if tables.iter().any(|table| !table.columns.is_empty()) {
             detected.extend(texts.chunks(1).map(|text| Detector::new(text, &none).closest()));
         }
@@ -54,7 +55,8 @@ impl<'a> Corrections<'a> {
     }
 
     fn applies(&self, spec: &ColumnSpec, layout: &TableLayout, is_json: bool) -> bool {
-        let (own, is_saved) = (fit(spec, layout), spec.location.is_some());
+        let own = fit(spec, layout);
+        let is_saved = spec.location.is_some();
         if is_saved && (is_json && own == Fit::Absent || self.tables.len() > 1) {
             return !is_json || own != Fit::Absent;
         }

@@ -254,7 +254,9 @@ fn divide_two_way_routes(table: &CdrTable, routes: &Routes<'_>, rules: &mut Vec<
         }
         let inferred = infer(table, legs.clone(), &KnownNumbers::new(table));
         let mut matcher = Matcher::new(&inferred, &table.texts);
-        let (mut reversed, mut internal, mut is_guessed) = (0, 0, false);
+        let mut reversed = 0;
+        let mut internal = 0;
+        let mut is_guessed = false;
         for found in legs.iter().filter_map(|leg| matcher.find(leg)).map(|index| &inferred[index]) {
             internal += usize::from(found.meaning == Meaning::INTERNAL);
             if found.meaning == rule.meaning.opposite() {

@@ -34,7 +34,8 @@ fn extension_device<'t>(table: &'t CdrTable, call: &Leg) -> Option<(&'t str, &'t
 
 /// Returns those of the `numbers` that no call has.
 pub(crate) fn unmatched<'n>(table: &CdrTable, numbers: &'n [String]) -> Vec<&'n String> {
-    let (listed, mut logged) = (Subject::Own.like(numbers).patterns, HashSet::new());
+    let listed = Subject::Own.like(numbers).patterns;
+    let mut logged = HashSet::new();
     for call in &table.legs {
         let ids =
             call.parties().into_iter().chain(call.final_callee).chain(call.did).chain(call.own);
@@ -166,8 +167,9 @@ fn add_default_rules(table: &CdrTable, numbers: &[String], rules: &mut Vec<Rule>
     rules.extend(table.confine(Rule::new([], Fax, Origin::Inferred), &unnumbered));
 
     // The directions in which a call has only a listed number need no other form.
-    let (listed, mut served, mut open) =
-        (Subject::Own.like(numbers).patterns, Vec::new(), Vec::new());
+    let listed = Subject::Own.like(numbers).patterns;
+    let mut served = Vec::new();
+    let mut open = Vec::new();
     for (call, rule) in
         table.legs.iter().zip(table.match_all(rules)).filter(|(call, _)| !call.is_internal())
     {
@@ -231,7 +233,8 @@ fn listed_rules(table: &CdrTable, numbers: &[String]) -> Vec<Rule> {
     // Several devices may show one number, so a row's own device comes before what other rows say of its number.
     let devices: CompactMap<_, _> =
         table.legs.iter().filter_map(|call| extension_device(table, call)).collect();
-    let [mut fax_devices, mut phones] = [Vec::new(), Vec::new()];
+    let mut fax_devices = Vec::new();
+    let mut phones = Vec::new();
     for (name, extension) in devices {
         if listed.patterns.matches(extension) {
             fax_devices.push(name);

@@ -78,7 +78,9 @@ pub(crate) fn choose_columns(
     sample: &Sample,
     date_order: Option<DateOrder>,
 ) -> Vec<Column> {
-    let (mut found, mut vendor_indices, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
+    let mut found = Vec::new();
+    let mut vendor_indices = Vec::new();
+    let mut rejected = Vec::new();
     for Suggestion { index, field, is_vendor } in suggestions {
         let column = Column::new(field, index, &header[index]);
         // `Received` may head a time, but also a count or a flag.

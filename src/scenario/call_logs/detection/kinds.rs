@@ -240,7 +240,9 @@ impl<'t> Marks<'t> {
     /// Returns the rules for the open calls.
     fn infer(&self) -> Vec<Rule> {
         let texts = &self.table.texts;
-        let (mut devices, mut numbers, mut retried) = (Vec::new(), CompactSet::new(), Vec::new());
+        let mut devices = Vec::new();
+        let mut numbers = CompactSet::new();
+        let mut retried = Vec::new();
         for call in &self.open {
             match own_device(self.table, call).filter(|device| self.devices[device].is_dedicated())
             {
@@ -290,7 +292,8 @@ impl<'t> Marks<'t> {
 
     /// An unanswered call to a remote fax machine may never have reached the fax application.
     fn is_failed_fax(&self, call: &Leg) -> bool {
-        let (texts, tally) = (&self.table.texts, &self.numbers[&call.near()]);
+        let texts = &self.table.texts;
+        let tally = &self.numbers[&call.near()];
         let application =
             texts.first(call.labels, Subject::Application).map(|name| texts.resolve(name));
         let layout = self.table.layout_of(call);

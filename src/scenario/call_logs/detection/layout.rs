@@ -147,8 +147,8 @@ impl TableLayout {
 
 /// Returns the line below `header`, if that is among the first rows of `text`.
 fn below_header(text: &str, header: &[String], splitter: &Splitter) -> Option<LineStart> {
-    let (mut reader, mut row) =
-        (RowReader::new(text, LineStart::FIRST, splitter, None), Row::default());
+    let mut reader = RowReader::new(text, LineStart::FIRST, splitter, None);
+    let mut row = Row::default();
     let is_found =
         (0..MAX_CANDIDATE_LINES).any(|_| reader.read(&mut row) && row.cells().eq(header));
     is_found.then_some(reader.position)
@@ -164,11 +164,12 @@ pub(crate) fn find_candidates(text: &str) -> Vec<Candidate> {
         (content.trim_end_matches('\n'), LineStart { offset, line })
     });
     let lines = lines.filter(|(content, _)| !content.trim().is_empty());
-    let (mut delimited, mut fixed) = (Vec::new(), Vec::new());
+    let mut delimited = Vec::new();
+    let mut fixed = Vec::new();
     for (content, start) in lines.take(MAX_CANDIDATE_LINES) {
         let split = |splitter: Splitter| {
-            let (mut reader, mut row) =
-                (RowReader::new(text, start, &splitter, None), Row::default());
+            let mut reader = RowReader::new(text, start, &splitter, None);
+            let mut row = Row::default();
             let cells = (reader.read(&mut row) && row.line == start.line).then(|| row.to_vec())?;
             let next = reader.position;
             Some(Candidate { splitter, cells, start, next })
@@ -350,7 +351,8 @@ impl<'t> Detector<'t> {
     /// other use of its cells.
     fn correct(&self, mut layout: TableLayout) -> Option<TableLayout> {
         let given = self.mapped_columns(&layout.header, layout.width)?;
-        let (mut new, sample) = (Vec::new(), layout.sample(self.text));
+        let mut new = Vec::new();
+        let sample = layout.sample(self.text);
         for column in &given {
             match layout.columns.iter_mut().find(|old| column.confirms(old)) {
                 // Whether digits are grouped depends on the unit.

@@ -74,8 +74,9 @@ pub(super) fn spread(numbers: &[&str], others: &[&str]) -> f64 {
 
 /// The more widely `own` is spread itself, the larger the difference must be.
 pub(super) fn is_clearly_site(own: &[&str], remote: &[&str]) -> bool {
-    let (own, remote) = (spread(own, remote), spread(remote, own));
-    remote > 0.0 && remote >= own * own.max(CLEAR_RATIO)
+    let own_spread = spread(own, remote);
+    let remote_spread = spread(remote, own);
+    remote_spread > 0.0 && remote_spread >= own_spread * own_spread.max(CLEAR_RATIO)
 }
 
 /// Returns rules that give `legs` a direction by their numbers.
@@ -186,7 +187,8 @@ impl<'t> Graph<'t> {
 
     /// Divides the numbers one by one, and by whole blocks, and returns the better division.
     fn divide(&self) -> (Sides, Origin) {
-        let (single, whole) = (self.divide_numbers(), self.divide_blocks());
+        let single = self.divide_numbers();
+        let whole = self.divide_blocks();
         let [by_number, by_block] = [&single, &whole].map(|sides| self.rate(sides));
         let tolerance = tolerated_count(self.calls.len());
         let is_rival = by_block.unexplained <= by_number.unexplained + tolerance;
@@ -257,7 +259,8 @@ impl<'t> Graph<'t> {
     }
 
     fn rate(&self, sides: &[i32]) -> Rating {
-        let (mut is_far, mut unexplained) = (vec![false; sides.len()], 0);
+        let mut is_far = vec![false; sides.len()];
+        let mut unexplained = 0;
         for &call in self.calls.iter().filter(|call| own_ends(&self.fixed, **call) == [false; 2]) {
             match own_ends(sides, call) {
                 [true, false] => is_far[call[CALLEE]] = true,

@@ -25,7 +25,8 @@ pub(crate) struct Sample {
 impl Sample {
     /// Takes the first and the last rows.
     pub(super) fn of_ends(text: &str, start: LineStart, splitter: &Splitter, width: usize) -> Self {
-        let (mut rows, mut row) = (Vec::new(), Row::default());
+        let mut rows = Vec::new();
+        let mut row = Row::default();
         let mut reader = RowReader::new(text, start, splitter, Some(width));
         while rows.len() < SAMPLE_ROWS && reader.read(&mut row) {
             rows.push(row.to_vec());
@@ -59,7 +60,8 @@ impl Sample {
             .map(|index| self.distinct_cells(index).into_iter().map(str::to_owned).collect())
             .collect();
         let interval = parts.iter().map(|part| part.0.len()).sum::<usize>() / SAMPLE_ROWS;
-        let (mut row, mut skipped_bytes) = (Row::default(), 0);
+        let mut row = Row::default();
+        let mut skipped_bytes = 0;
         for (text, start) in parts {
             let mut reader = RowReader::new(text, *start, splitter, Some(width));
             while reader.read(&mut row) {

@@ -120,7 +120,8 @@ pub(crate) fn add_direction_words(table: &CdrTable, wanted: Words, rules: &mut V
             .iter()
             .filter(|label| label.subject == Subject::Direction)
         {
-            let (text, layout) = (table.texts.resolve(label.text), table.layout_of(&leg));
+            let text = table.texts.resolve(label.text);
+            let layout = table.layout_of(&leg);
             words.entry(text).or_insert_with(|| {
                 values::parse_direction(text, layout.columns[label.column].is_boolean)
             });
@@ -173,12 +174,14 @@ fn word_rules(subject: Subject, words: &[(&str, Meaning)], limit: usize) -> Vec<
 /// Adds rules that show how result words are read, and finds the columns that must not be empty.
 pub(crate) fn add_result_words(table: &mut CdrTable, rules: &mut Vec<Rule>) {
     let mut matcher = Matcher::new(rules, &table.texts);
-    let (mut words, mut naming_success) = (CompactMap::new(), HashSet::new());
+    let mut words = CompactMap::new();
+    let mut naming_success = HashSet::new();
     for leg in table.distinct_legs() {
         for label in
             table.texts.labels(leg.labels).iter().filter(|label| label.subject == Subject::Result)
         {
-            let (text, layout) = (table.texts.resolve(label.text), table.layout_of(&leg));
+            let text = table.texts.resolve(label.text);
+            let layout = table.layout_of(&leg);
             let given = status_by(rules, matcher.find_for_result(&leg, Some(label.text)));
             let status =
                 given.or_else(|| plain_status(*label, &layout.columns[label.column], text));

@@ -145,7 +145,8 @@ fn is_fax_device(name: &str) -> bool {
 impl Usage {
     /// Returns how certain it is that `device` is a trunk, or `None` if it seems to be none.
     fn judge(&self, table: &CdrTable, device: StringId) -> Option<Origin> {
-        let (name, calls) = (table.texts.resolve(device), self.pairs.len());
+        let name = table.texts.resolve(device);
+        let calls = self.pairs.len();
         let [here, there] = [0, 1].map(|side| self.numbers(side));
         let mixed = self
             .pairs

@@ -122,7 +122,8 @@ struct Years {
 impl Years {
     fn new(days: &[DayCount], order: DateOrder, written: Option<Date>) -> Self {
         let rules = DateRules::in_order(order);
-        let (mut rows_by_year, mut invalid) = (CompactMap::<i32, u32>::new(), 0);
+        let mut rows_by_year = CompactMap::<i32, u32>::new();
+        let mut invalid = 0;
         let mut future_rows = 0;
         for (day, rows) in days {
             let Some(date) = day.resolve_by(rules) else {

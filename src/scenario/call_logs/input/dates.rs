@@ -142,10 +142,8 @@ impl Timestamp {
             16 => Some(Self::Epoch(number / 1_000_000)),
             14 => {
                 let part = |from: usize, to: usize| &integer[from..to];
-                let [date, time] = [
-                    [part(0, 4), part(4, 6), part(6, 8)].join("-"),
-                    [part(8, 10), part(10, 12), part(12, 14)].join(":"),
-                ];
+                let date = [part(0, 4), part(4, 6), part(6, 8)].join("-");
+                let time = [part(8, 10), part(10, 12), part(12, 14)].join(":");
                 ParsedDate::parse(&format!("{date} {time}")).map(Self::Text)
             }
             _ => None,
@@ -237,18 +235,24 @@ impl ParsedDate {
         {
             return None;
         }
-        let (hour, minute) = (number(11, 13)?, number(14, 16)?);
+        let hour = number(11, 13)?;
+        let minute = number(14, 16)?;
         let second = if has_seconds { number(17, 19)? } else { 0 };
         if hour > 23 || minute > 59 || second > 59 {
             return None;
         }
         let time = Some(Span::from_secs(u64::from(hour * 3_600 + minute * 60 + second)));
-        let (year, month, day) = (number(0, 4)? as i32, number(5, 7)?, number(8, 10)?);
+        let year = number(0, 4)? as i32;
+        let month = number(5, 7)?;
+        let day = number(8, 10)?;
         Some(Self { time, ..Self::new(Some(year), month, day) })
     }
 
     fn new(year: Option<i32>, month: u32, day: u32) -> Self {
-        let (year_first, weekday, time, utc_offset) = (None, None, None, None);
+        let year_first = None;
+        let weekday = None;
+        let time = None;
+        let utc_offset = None;
         Self {
             year,
             day,
@@ -402,7 +406,8 @@ impl DateWords {
         let mut letters = text.match_indices('t').map(|(at, _)| at);
         let t_position = letters.find(|at| is_digit_at(at.wrapping_sub(1)) && is_digit_at(at + 1));
         let halves = t_position.map_or([&*text, ""], |at| [&text[..at], &text[at + 1..]]);
-        let (mut words, mut is_pm) = (Self::default(), None);
+        let mut words = Self::default();
+        let mut is_pm = None;
         for word in halves.into_iter().flat_map(|part| part.split([' ', ',', '\u{a0}', '\u{202f}']))
         {
             // A word that merely ends in these letters, such as French `sam` (Saturday), is no AM.

@@ -156,7 +156,9 @@ fn parse_minutes_and_seconds(text: &str) -> Option<Span> {
 /// Parses hours, minutes and seconds without separators, such as `000338`.
 fn parse_clock_digits(text: &str) -> Option<Span> {
     let digits = u64::from(text.parse::<u32>().ok()?);
-    let (hours, minutes, seconds) = (digits / 10_000, digits / 100 % 100, digits % 100);
+    let hours = digits / 10_000;
+    let minutes = digits / 100 % 100;
+    let seconds = digits % 100;
     (minutes < 60 && seconds < 60).then(|| Span::from_secs(hours * 3_600 + minutes * 60 + seconds))
 }
 

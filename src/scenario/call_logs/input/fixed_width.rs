@@ -21,7 +21,8 @@ pub(crate) fn column_starts(header: &str, below: &str) -> Option<Vec<usize>> {
     let rows = below.lines().take(SAMPLE_LINES);
     let rows = rows.filter(|line| line.bytes().any(|byte| byte.is_ascii_digit()));
     let header: Vec<_> = header.chars().collect();
-    let (mut uses, mut row_count) = (vec![0_usize; header.len()], 0);
+    let mut uses = vec![0_usize; header.len()];
+    let mut row_count = 0;
     for row in rows {
         row_count += 1;
         for (count, character) in uses.iter_mut().zip(row.chars()) {
@@ -30,7 +31,8 @@ pub(crate) fn column_starts(header: &str, below: &str) -> Option<Vec<usize>> {
     }
     let mut segments: Vec<Segment> = Vec::new();
     for (position, (&character, &count)) in header.iter().zip(&uses).enumerate() {
-        let (has_heading, has_data) = (character != ' ', count * MIN_USE_RATIO > row_count);
+        let has_heading = character != ' ';
+        let has_data = count * MIN_USE_RATIO > row_count;
         let segment = Segment { start: position, end: position + 1, has_heading, has_data };
         match segments.last_mut() {
             _ if !has_heading && !has_data => {}

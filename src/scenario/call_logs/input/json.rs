@@ -52,7 +52,8 @@ pub(crate) fn to_csv(text: &str) -> Result<(String, Vec<Place>), String> {
         let response = response.map_err(invalid)?;
         calls.extend(find_calls(response, MAX_DEPTH).unwrap_or_else(|| vec![response]));
     }
-    let (mut table, mut cursor) = (Table::default(), Cursor { offset: 0, place: (1, 1) });
+    let mut table = Table::default();
+    let mut cursor = Cursor { offset: 0, place: (1, 1) };
     let mut places = vec![(1, 1)];
     for call in calls {
         let place = cursor.advance_to(text, call.get());

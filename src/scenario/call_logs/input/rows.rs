@@ -88,7 +88,8 @@ impl Row<'_> {
     fn split_at_positions(&mut self, line: &str, starts: &[usize]) {
         self.clear();
         let mut offsets = line.char_indices().map(|(offset, _)| offset);
-        let (mut cell_start, mut next_position) = (0, 0);
+        let mut cell_start = 0;
+        let mut next_position = 0;
         for &position in &starts[1..] {
             let mut end = offsets.nth(position - next_position).unwrap_or(line.len());
             next_position = position + 1;
@@ -200,7 +201,8 @@ impl Splitter {
 
 /// Returns the 1-based character column at which the field with index `field` starts in `record`.
 pub(crate) fn field_start_column(record: &str, field: usize, delimiter: u8) -> usize {
-    let (mut delimiters_seen, mut in_quotes) = (0, false);
+    let mut delimiters_seen = 0;
+    let mut in_quotes = false;
     for (column, character) in (1..).zip(record.chars()) {
         if delimiters_seen == field {
             return column;
@@ -221,7 +223,8 @@ mod tests {
     fn read_all(text: &str, width: Option<usize>) -> Vec<(u32, Vec<String>, bool)> {
         let splitter = Splitter::Delimiter(b',');
         let mut reader = RowReader::new(text, LineStart::FIRST, &splitter, width);
-        let (mut row, mut rows) = (Row::default(), Vec::new());
+        let mut row = Row::default();
+        let mut rows = Vec::new();
         while reader.read(&mut row) {
             rows.push((row.line, row.to_vec(), row.has_unclosed_quote));
         }

@@ -40,10 +40,12 @@ pub(crate) fn parse_duration(text: &str, unit_secs: f64) -> Option<Span> {
     // Durations with units: ISO 8601's `PT4M8S`, or `4 min 8 s`.
     let lower = text.to_lowercase();
     let lower = lower.trim_prefix("pt");
-    let (mut seconds, mut rest) = (0.0, lower.trim());
+    let mut seconds = 0.0;
+    let mut rest = lower.trim();
     while !rest.is_empty() {
         let number_len = rest.find(|c: char| !c.is_ascii_digit() && c != '.' && c != ',')?;
-        let (value, after) = (parse_number(&rest[..number_len])?, rest[number_len..].trim_start());
+        let value = parse_number(&rest[..number_len])?;
+        let after = rest[number_len..].trim_start();
         let unit_len = after.find(|c: char| !c.is_alphabetic()).unwrap_or(after.len());
         seconds += value
             * match &after[..unit_len] {

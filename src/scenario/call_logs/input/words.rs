@@ -8,7 +8,8 @@ const MAX_QUOTED_CHARS: usize = 40;
 /// digits, and where the case changes, as in `startTime`, `RxFAX` and `SIPStatus`.
 pub(crate) fn split(text: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
-    let (mut chars, mut previous) = (text.chars().peekable(), ' ');
+    let mut chars = text.chars().peekable();
+    let mut previous = ' ';
     while let Some(current) = chars.next() {
         if current.is_alphanumeric() {
             let precedes_lower_case = chars.peek().is_some_and(|next| next.is_lowercase());

@@ -60,10 +60,13 @@ fn sheet_to_csv(workbook: &mut Workbook<'_>, name: &str) -> Result<String, Strin
         Err(_) => return Err(damaged()),
     };
     let mut text = String::new();
-    let (mut row, mut column, mut last_column) = (0, 0, 0);
+    let mut row = 0;
+    let mut column = 0;
+    let mut last_column = 0;
     let pad = |text: &mut String, count: u32| text.extend((0..count).map(|_| ','));
     while let Some(cell) = cells.next_cell().map_err(|_| damaged())? {
-        let (position, value) = (cell.get_position(), format_value(cell.get_value()));
+        let position = cell.get_position();
+        let value = format_value(cell.get_value());
         if value.is_empty() {
             continue;
         }

@@ -24,7 +24,8 @@ pub(crate) struct ColumnSpec {
 impl ColumnSpec {
     /// Finds the column in a table with `header`, which may be empty, and `width` columns.
     pub(crate) fn resolve(&self, header: &[String], width: usize) -> Option<Column> {
-        let (mut name, mut options) = (self.text.as_str(), Vec::new());
+        let mut name = self.text.as_str();
+        let mut options = Vec::new();
         let indices = loop {
             if let Some(indices) = self.find_parts(name, header, width) {
                 break indices;

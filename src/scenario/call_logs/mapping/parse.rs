@@ -150,7 +150,8 @@ impl Parser<'_> {
     }
 
     fn rules(&self, node: &Node<'_>) -> Result<Rules, CallLogError> {
-        let (mut rules, mut answers) = (Rules::default(), Vec::new());
+        let mut rules = Rules::default();
+        let mut answers = Vec::new();
         for item in items(node) {
             let rule = self.rule(item)?;
             if rule.origin == Origin::Confirmed {

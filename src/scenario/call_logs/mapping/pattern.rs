@@ -130,7 +130,8 @@ impl Patterns {
         {
             return self.add(text);
         }
-        let (text, known) = (text.replace(DASHES, "-").replace("(0)", ""), self.others.len());
+        let text = text.replace(DASHES, "-").replace("(0)", "");
+        let known = self.others.len();
         self.add(&text)?;
         let digits = |part: &str| part.bytes().filter(u8::is_ascii_digit).count();
         let numbers = text.split_whitespace().filter(|part| digits(part) >= LOCAL_DIGITS).count();
@@ -166,7 +167,8 @@ impl Patterns {
     }
 
     fn range(&self, first: &str, last: &str) -> Option<Pattern> {
-        let (first, last) = (self.key(first), self.key(last));
+        let first = self.key(first);
+        let last = self.key(last);
         let is_valid = is_digits(&first)
             && is_digits(&last)
             && (first.len(), &first) <= (last.len(), &last)

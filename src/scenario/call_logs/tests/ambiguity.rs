@@ -67,7 +67,8 @@ fn other_results_beside_a_word_for_success_must_be_explained() {
         ("Sent", "Terminated"),
     ] {
         let text = sent("duration,result", |it| format!("60,{}", mix(it, good, bad)));
-        let [success, failure] = [format!("{good}=completed"), format!("{bad}=failed")];
+        let success = format!("{good}=completed");
+        let failure = format!("{bad}=failed");
         assert_refused(read_as(&text, &[], &[]), "`results`");
         assert_refused(read_as(&text, &[], &[&success]), &format!("`{bad}` (10)"));
         assert_eq!(completed(read_as(&text, &[], &[&success, &failure]).unwrap()), 30, "{bad}");

@@ -21,7 +21,8 @@ fn fax_readings(log: &CallLog) -> Vec<String> {
 
 /// Returns options that each state something true of `log`, which has been read correctly.
 fn true_options(log: &CallLog, calls: &[KnownCall], random: &mut ChaCha8Rng) -> Vec<ReadOptions> {
-    let (mut all, mapping) = (Vec::new(), &log.reading.mapping);
+    let mut all = Vec::new();
+    let mapping = &log.reading.mapping;
     for columns in mapping.tables.iter().map(|table| &table.columns) {
         let size = random.random_range(2..=columns.len());
         let mut lists: Vec<Vec<_>> = columns
@@ -141,8 +142,8 @@ fn list_in_any_form_finds_all_faxes_or_asks_for_the_other_form() {
             [1, 2, 4, 8, 16].map(|bit| variant & bit != 0);
         let text = rules::table("duration,src,dst,direction,label,dialled", 120, |index| {
             // The first three extensions are fax machines, of which the third only sends.
-            let (extension, remote) =
-                (410 + index / 2 % 6, format!("312555{:04}", 1000 + index * 37));
+            let extension = 410 + index / 2 % 6;
+            let remote = format!("312555{:04}", 1000 + index * 37);
             let is_incoming = index % 2 == 0 && extension != 412;
             let public = format!("5155550{}", extension - 240);
             let is_public = if is_incoming { is_public_in } else { is_public_out };
@@ -209,8 +210,8 @@ fn direction_whose_faxes_show_an_unlisted_number_is_named() {
 fn list_with_other_separators_is_refused() {
     for prefix in ["", "50", "5550", "555-0", "4155550"] {
         for separator in [" ", ";", "\t", " / "] {
-            let (mut options, list) =
-                (ReadOptions::default(), format!("{prefix}160{separator}{prefix}161"));
+            let mut options = ReadOptions::default();
+            let list = format!("{prefix}160{separator}{prefix}161");
             assert!(
                 options.add_fax_number(&list).is_err() || fixtures("avaya.csv", &options).is_err(),
                 "{list}"
@@ -264,7 +265,9 @@ fn columns_apply_where_they_fit_and_can_be_dropped() {
 
 #[test]
 fn true_information_changes_no_call_or_names_the_missing_fact() {
-    let (systems, mut failures, mut tested) = (systems::all(), Vec::new(), 0);
+    let systems = systems::all();
+    let mut failures = Vec::new();
+    let mut tested = 0;
     let count = quick_or_full(5, 20 * systems.len() as u64);
     for (seed, system) in experiment_seeds(0..count).zip(systems.iter().cycle()) {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);

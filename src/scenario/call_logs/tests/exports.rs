@@ -29,7 +29,8 @@ fn dates_in_any_style_are_read_as_written_or_refused() {
         "%A, %B %-d %H:%M:%S",
     ];
     let mut random = ChaCha8Rng::seed_from_u64(1);
-    let (logs, mut refused) = (quick_or_full(60, 600), 0);
+    let logs = quick_or_full(60, 600);
+    let mut refused = 0;
     let options = ReadOptions { written: Date::from_ymd(2026, 12, 31), ..ReadOptions::default() };
     for style in STYLES.iter().cycle().take(logs) {
         // A weekday identifies one of the last five years.

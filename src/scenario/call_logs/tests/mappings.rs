@@ -104,7 +104,8 @@ fn rules_from_a_warning_give_the_other_reading_and_end_the_warning() {
     ] {
         let log = read(&text);
         let ambiguity = log.reading.ambiguity.as_ref().expect(&text);
-        let (warning, written) = (ambiguity.to_string(), log.reading.mapping.to_string());
+        let warning = ambiguity.to_string();
+        let written = log.reading.mapping.to_string();
         assert_eq!(counts(&log), guessed, "{warning}");
         assert!(
             warning.contains("such as log0:") && !ambiguity.anonymous_text().contains("55"),

@@ -77,8 +77,8 @@ fn lists_of_unknown_services_with_such_fields_read_alike() {
         ("inbox.json", "EpochTime"),
     ] {
         let path = repository().join("tests/fixtures/meanings").join(name);
-        let (unknown, known) =
-            (read(&fs::read_to_string(path).unwrap().replace(mark, "x")), fixture(name));
+        let unknown = read(&fs::read_to_string(path).unwrap().replace(mark, "x"));
+        let known = fixture(name);
         assert_eq!(unknown.formats, ["CDR table"]);
         assert_eq!(
             (summarize(&unknown), total_seconds(&unknown)),
@@ -204,8 +204,8 @@ fn failed_originated_call_is_outgoing_in_any_context_and_on_any_trunk() {
         for (trunk, received) in [("carrier", 0), ("carrier", 20), ("a", 0), ("a", 20)] {
             let header = "src,dst,dcontext,channel,dstchannel,lastapp,billsec";
             let text = table(header, 40, |index| {
-                let (remote, channel) =
-                    (format!("3{index:02}5560000"), format!("SIP/{trunk}-{index:08x}"));
+                let remote = format!("3{index:02}5560000");
+                let channel = format!("SIP/{trunk}-{index:08x}");
                 if index < received {
                     return format!("{remote},2125550100,from-trunk,{channel},,ReceiveFAX,60");
                 }

@@ -58,7 +58,9 @@ pub(super) fn mutate(content: &mut Vec<u8>, samples: &[Vec<u8>], random: &mut Ch
         let start = content[..at].iter().rposition(is_separator).map_or(0, |it| it + 1);
         start..content[at..].iter().position(is_separator).map_or(content.len(), |it| at + it)
     };
-    let (cell, word, line) = (around(b",;\t\n\""), around(b",;\t\n\" :/-."), around(b"\n"));
+    let cell = around(b",;\t\n\"");
+    let word = around(b",;\t\n\" :/-.");
+    let line = around(b"\n");
     let (range, replacement): (_, Vec<u8>) = match random.random_range(0..12) {
         0..=3 => (cell, token.collect()),
         4 => (word, token.collect()),
@@ -122,8 +124,10 @@ pub(super) fn exercise(files: &[&[u8]], options: &ReadOptions) -> bool {
 #[test]
 fn damaged_logs_never_cause_a_panic() {
     let seconds = std::env::var("FAXSIM_RECORD_FUZZ_SECONDS").map_or(0, |it| it.parse().unwrap());
-    let (samples, deadline) = (samples(), Instant::now() + Duration::from_secs(seconds));
-    let (mut seed, mut accepted) = (0, 0);
+    let samples = samples();
+    let deadline = Instant::now() + Duration::from_secs(seconds);
+    let mut seed = 0;
+    let mut accepted = 0;
     while seed < quick_or_full(80, 400) || Instant::now() < deadline {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let mut content = samples.choose(&mut random).unwrap().clone();

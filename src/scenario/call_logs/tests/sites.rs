@@ -81,11 +81,12 @@ pub(super) fn random_calls(
     let incoming_share = pick(random, &[0.0, 0.1, 0.4, 0.6, 0.9, 1.0]);
     let voice_share =
         if facts == Facts::OnlyFaxes { 0.0 } else { pick(random, &[0.0, 0.0, 0.2, 0.7]) };
-    let (mut calls, mut start) = (Vec::new(), Date::from_ymd(2026, 3, 16).unwrap());
+    let mut calls = Vec::new();
+    let mut start = Date::from_ymd(2026, 3, 16).unwrap();
     for id in 1..=random.random_range(max_calls / 3..=max_calls) {
         start = start + Span::from_secs(random.random_range(0..1_500));
-        let (is_fax, is_incoming) =
-            (!random.random_bool(voice_share), random.random_bool(incoming_share));
+        let is_fax = !random.random_bool(voice_share);
+        let is_incoming = random.random_bool(incoming_share);
         let index = if is_fax {
             random.random_range(0..fax_numbers)
         } else {
@@ -180,7 +181,8 @@ fn check_subsets(
     let options =
         with_mapping(&Mapping { is_complete: true, ..log.reading.mapping.clone() }.to_string());
     let share = pick(random, &[0.02, 0.2, 0.5]);
-    let (mut subset, mut rest) = (Vec::new(), Vec::new());
+    let mut subset = Vec::new();
+    let mut rest = Vec::new();
     for file in files {
         // A log needs a fax, so each part gets one.
         let faxes: Vec<_> = file.iter().filter(|call| call.is_fax).map(|call| call.id).collect();
@@ -211,7 +213,8 @@ fn check_site(seed: u64, system: &System, max_calls: u64) -> Result<bool, String
     for call in &calls {
         expected[call.kind(call.way(1, 0), 2)] += 1;
     }
-    let (found, is_warned) = (counts(&log), log.reading.ambiguity.is_some());
+    let found = counts(&log);
+    let is_warned = log.reading.ambiguity.is_some();
     let is_stated =
         system.facts != Facts::Nothing && (system.facts != Facts::Direction || expected[2] == 0);
     let error = found[0].abs_diff(expected[0]) + found[1].abs_diff(expected[1]);
@@ -233,7 +236,8 @@ fn check_site(seed: u64, system: &System, max_calls: u64) -> Result<bool, String
 /// Checks the numbers that were dialled, and the results and pages if the log has them.
 fn check_details(log: &CallLog, calls: &[KnownCall]) -> Result<(), String> {
     let [mut expected, mut found] = [[0; 3]; 2];
-    let (has_failures, has_pages) = (log.capabilities.has_failures, log.capabilities.has_pages);
+    let has_failures = log.capabilities.has_failures;
+    let has_pages = log.capabilities.has_pages;
     for call in calls.iter().filter(|call| call.is_fax) {
         expected[0] += call.way(0, call.remote);
         expected[1] += u64::from(has_failures && call.talk == 0);
@@ -255,7 +259,8 @@ fn check_details(log: &CallLog, calls: &[KnownCall]) -> Result<(), String> {
 
 /// Returns the number of logs with a warning.
 fn check_sites(seeds: Range<u64>, max_calls: u64) -> u64 {
-    let (mut warnings, mut failures) = (0, Vec::new());
+    let mut warnings = 0;
+    let mut failures = Vec::new();
     for (seed, system) in seeds.clone().zip(systems::all().iter().cycle()) {
         match check_site(seed, system, max_calls) {
             Ok(is_warned) => warnings += u64::from(is_warned),

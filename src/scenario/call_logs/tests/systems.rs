@@ -71,7 +71,8 @@ pub(super) fn all() -> Vec<System> {
 
 impl System {
     pub(super) fn file(&self, calls: &[&KnownCall]) -> String {
-        let (mut lines, mut objects) = (Vec::new(), Vec::new());
+        let mut lines = Vec::new();
+        let mut objects = Vec::new();
         for row in calls.iter().map(|call| (self.write)(call)) {
             let (names, texts): (Vec<_>, Vec<_>) =
                 row.split('|').map(|cell| cell.split_once('=').unwrap_or((cell, ""))).unzip();

@@ -194,7 +194,8 @@ impl DistributionParser {
             );
             return Err(reader.error_at(&table.location, message));
         };
-        let (domain, node) = (self.domain, &entry.node);
+        let domain = self.domain;
+        let node = &entry.node;
         match entry.key.as_str() {
             "exponential" => {
                 Ok(Distribution::Exponential { mean: domain.read_mean(node, reader)? })
@@ -248,8 +249,8 @@ impl DistributionParser {
             return Err(reader.type_error(node, expected));
         };
         if let [low, high] = &bounds[..] {
-            let (low, high) =
-                (self.domain.read_value(low, reader)?, self.domain.read_value(high, reader)?);
+            let low = self.domain.read_value(low, reader)?;
+            let high = self.domain.read_value(high, reader)?;
             if low <= high {
                 // A count is a continuous sample rounded to the nearest integer. Widening the range
                 // by 0.5 on each side makes the bounds as likely as the values between them.

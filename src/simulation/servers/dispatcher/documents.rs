@@ -179,7 +179,8 @@ impl Core<'_, '_> {
 
 /// Tells the dispatcher where job `id` was moved, or that the move failed if `to` is `None`.
 fn notify_move_result(context: &mut Context<'_>, id: JobId, from: ServerId, to: Option<ServerId>) {
-    let (peer, succeeded) = (to.unwrap_or(from), to.is_some());
+    let peer = to.unwrap_or(from);
+    let succeeded = to.is_some();
     // The result is reported as the end of a transfer, from the sender's side.
     let side = HandoverSide::Giver;
     context.enqueue_input(

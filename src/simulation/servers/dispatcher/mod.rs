@@ -136,7 +136,8 @@ impl Core<'_, '_> {
 /// In an ideal pool, tells the dispatcher which servers each client reaches.
 pub(crate) fn update_reachability(run: &mut Core<'_, '_>) {
     let Some(dispatcher) = run.servers.dispatcher() else { return };
-    let (host, mut by_client) = (dispatcher.host, Vec::new());
+    let host = dispatcher.host;
+    let mut by_client = Vec::new();
     if run.outages.down().iter().any(|part| part.is_network()) {
         let mut by_lan = vec![None; run.context.scenario.lans.len()];
         for (client, spec) in run.context.scenario.clients.iter().enumerate() {

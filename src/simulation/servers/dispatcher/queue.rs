@@ -81,7 +81,8 @@ impl Group {
 
     /// Puts the first document into `queue`, in place of the former one.
     fn list_first(&mut self, queue: &mut AdmissionQueue) {
-        let (key, first) = (self.key, self.first());
+        let key = self.key;
+        let first = self.first();
         if first == self.listed {
             return;
         }
@@ -115,7 +116,9 @@ impl PoolQueue {
         queue: &mut AdmissionQueue,
     ) {
         let id = *self.by_server.entry(key.server).or_default().entry(key).or_insert_with(|| {
-            let (members, unmoved, moved_in) = (BTreeMap::new(), BTreeMap::new(), Pass::default());
+            let members = BTreeMap::new();
+            let unmoved = BTreeMap::new();
+            let moved_in = Pass::default();
             self.groups.insert(Group { key, members, unmoved, moved_in, listed: None })
         });
         let (job, token) = submission;

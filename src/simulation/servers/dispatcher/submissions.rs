@@ -24,7 +24,8 @@ impl Dispatcher {
     /// Returns the server to submit `job` to: the first that its client reaches and that has space
     /// for it, or else the fallback server.
     pub(crate) fn submission_server(&self, run: &Core<'_, '_>, job: &Job) -> ServerId {
-        let (scenario, servers) = (run.context.scenario, &run.servers);
+        let scenario = run.context.scenario;
+        let servers = &run.servers;
         let client = ServerChoice::of(run, job.sender);
         let bytes = job.raw_size(&scenario.documents);
         let preferred = &scenario.clients[job.submitted_for.index()].servers;
@@ -66,7 +67,8 @@ impl Dispatcher {
     /// could hold the job when empty, preferably a reachable one, or else the first in the
     /// client's list.
     fn fallback_server(&self, run: &Core<'_, '_>, job: &Job) -> ServerId {
-        let (scenario, servers) = (run.context.scenario, &run.servers);
+        let scenario = run.context.scenario;
+        let servers = &run.servers;
         let client = ServerChoice::of(run, job.sender);
         let bytes = job.raw_size(&scenario.documents);
         let preferred = &scenario.clients[job.submitted_for.index()].servers;
@@ -162,10 +164,11 @@ impl Core<'_, '_> {
     /// Makes the submission `token` wait at its client for space on `server`.
     pub(crate) fn queue_in_pool(&mut self, server: ServerId, token: u32, priority: u8) {
         let transfer = self.lans.sessions().get(token);
-        let (id, session_id) = (transfer.payload.job(), transfer.session_id);
+        let id = transfer.payload.job();
+        let session_id = transfer.session_id;
         let job = self.faxes.get(id);
-        let (size, submitted_for) =
-            (job.raw_size(&self.context.scenario.documents), job.submitted_for);
+        let size = job.raw_size(&self.context.scenario.documents);
+        let submitted_for = job.submitted_for;
         let dispatcher = self.servers.dispatcher().expect("the servers are an ideal pool");
         let is_at_fallback = dispatcher.fallback_server(self, job) == server;
         dispatcher.bounds.all_at_fallback.update(|all| all && is_at_fallback);

@@ -123,7 +123,8 @@ impl BusyHourLoad {
         let mut labels: Vec<usize> = (0..scenario.servers.len()).collect();
         for CallStream { servers, .. } in &streams {
             for &server in &servers[1..] {
-                let (old, merged) = (labels[server], labels[servers[0]]);
+                let old = labels[server];
+                let merged = labels[servers[0]];
                 if old != merged {
                     for label in labels.iter_mut().filter(|label| **label == old) {
                         *label = merged;

@@ -120,7 +120,8 @@ impl ErlangTarget {
     }
 
     fn is_met(self, lines: u32, groups: &[LineGroup], day_factors: &[f64]) -> bool {
-        let (mut sum, mut total_weight) = (0.0, 0.0);
+        let mut sum = 0.0;
+        let mut total_weight = 0.0;
         for group in groups {
             let lines = lines.saturating_mul(group.servers).saturating_add(group.fixed_lines);
             for &factor in day_factors.iter().filter(|factor| **factor > 0.0) {
@@ -146,7 +147,8 @@ impl Quantity {
     fn value(self, lines: u32, width: u32, classes: &[(u32, f64)]) -> f64 {
         // Erlang's formulas know one width, so capacity and load are counted in calls of this one.
         let busy_lines: f64 = classes.iter().map(|&(width, load)| f64::from(width) * load).sum();
-        let (calls, erlangs) = (lines / width, busy_lines / f64::from(width));
+        let calls = lines / width;
+        let erlangs = busy_lines / f64::from(width);
         match self {
             Self::Blocking if classes.iter().any(|class| class.0 > 1) => {
                 erlang::occupancy(lines, classes).iter().rev().take(width as usize).sum()

@@ -13,7 +13,8 @@ use crate::sizing::results::plan::Row;
 fn plan_with_cost(text: &str, targets: &[&str]) -> (Row, [f64; 2]) {
     let site = SizedSite::new(text, targets, None);
     let scenario = &site.loaded.scenario;
-    let (limit, faxes_per_run) = (RunLimit::new(None, scenario), scenario.simulated_faxes());
+    let limit = RunLimit::new(None, scenario);
+    let faxes_per_run = scenario.simulated_faxes();
     let cost = Cell::new(0.0);
     let mut source = |purpose: &str, batch: &[RunSpec<'_>]| {
         let faxes: f64 = batch.iter().map(|run| run.scenario.simulated_faxes()).sum();

@@ -465,7 +465,8 @@ impl<'c, R: AsRef<RunRow>> Evaluator<'c, R> {
                 failed_part: None,
             };
             if let Some((case, check)) = self.worst_for_target(index) {
-                let (probe, evidence) = (self.criteria.probe_of(check), self.evidence(case, check));
+                let probe = self.criteria.probe_of(check);
+                let evidence = self.evidence(case, check);
                 result = TargetResult {
                     applies: true,
                     mean: evidence.reported_mean(),

@@ -237,7 +237,8 @@ impl Judge {
 
     /// Returns the checkpoint by which a check will be decided, or known to be near its limit.
     pub(super) fn last_checkpoint(self, evidence: &Evidence<'_>) -> u32 {
-        let (RunLimit { usual, most, .. }, excess) = (self.limit, evidence.tested_excess());
+        let RunLimit { usual, most, .. } = self.limit;
+        let excess = evidence.tested_excess();
         let covers_faults = |&runs: &u32| runs >= usual.max(evidence.runs_for_faults);
         let usual = self.checkpoints().find(covers_faults).unwrap_or(usual);
         if usual == most || excess.count() == 0 {
@@ -276,8 +277,8 @@ impl Judge {
             let is_at_limit = (value - limit).abs() <= 1e-12 * limit.abs();
             return met_if(comparison.holds(if is_at_limit { limit } else { value }, limit));
         }
-        let (judge, &Evidence { claim, runs, full_runs, .. }) =
-            (self.for_check(evidence), evidence);
+        let judge = self.for_check(evidence);
+        let &Evidence { claim, runs, full_runs, .. } = evidence;
         let verdict = if evidence.is_flawless() && runs >= self.least_runs() as usize {
             TargetVerdict::Yes
         } else {

@@ -46,7 +46,8 @@ impl TimeChoice {
     /// Chooses the worst time for each target, or its busiest if it is clearly met at all, and the
     /// most harmful times.
     pub(crate) fn new(pilots: &[Pilot]) -> Self {
-        let (mut choice, times) = (Self::default(), 0..pilots.len());
+        let mut choice = Self::default();
+        let times = 0..pilots.len();
         for target in 0..pilots[0].results.len() {
             let mut doubtful: Vec<_> = times
                 .clone()

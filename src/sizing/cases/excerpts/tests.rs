@@ -34,7 +34,8 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
 
 #[test]
 fn excerpt_has_the_calls_of_the_full_run_in_its_windows() {
-    let (mut runs_with_blocking, mut equal_runs) = (0, 0);
+    let mut runs_with_blocking = 0;
+    let mut equal_runs = 0;
     let sites = quick_or_full(4, 20);
     for seed in 0..sites {
         let (scenario, criteria) = site(4, 3 + seed, "");
@@ -77,10 +78,13 @@ fn interval_covers_the_mean_of_full_runs_however_wrong_the_excerpts_are() {
     let mut rng = ChaCha8Rng::seed_from_u64(1);
     let mut covered = 0;
     for _ in 0..1_000 {
-        let (bias, noise) = (rng.random_range(0.0..0.2), rng.random_range(0.001..0.1));
-        let (mut full_runs, mut excerpts) = (Vec::new(), Vec::new());
+        let bias = rng.random_range(0.0..0.2);
+        let noise = rng.random_range(0.001..0.1);
+        let mut full_runs = Vec::new();
+        let mut excerpts = Vec::new();
         for run in 0..100 {
-            let (value, calls) = (rng.random_range(0.3..0.5), rng.random_range(50.0..150.0));
+            let value = rng.random_range(0.3..0.5);
+            let calls = rng.random_range(50.0..150.0);
             let excerpt_value = value - bias + rng.random_range(-noise..noise);
             excerpts.push(RunRow::from_iter([Some(excerpt_value), Some(calls)]));
             full_runs.extend((run < 10).then(|| RunRow::from_iter([Some(value), Some(calls)])));

@@ -84,7 +84,8 @@ impl FaultChain {
     pub(super) fn new(scenario: &Scenario, model: &ServiceModel) -> Self {
         let all = &scenario.faults;
         let process = |index: usize| {
-            let (fault, faults) = (&all[index], Fault::joint_range(all, index));
+            let fault = &all[index];
+            let faults = Fault::joint_range(all, index);
             let FaultSchedule::Random { mean_time_to_failure, repair } = fault.when else {
                 return None;
             };
@@ -224,8 +225,8 @@ impl FaultChain {
     fn solve_balance_equations(&self, states: &mut [(FaultState, f64)]) -> Result<f64, Obstacle> {
         let index_of = |state: &FaultState| states.binary_search_by(|it| it.0.cmp(state)).ok();
         let mut inflows = vec![Vec::new(); states.len()];
-        let (mut exit_rates, mut odds_beyond) =
-            (vec![0.0_f64; states.len()], vec![0.0_f64; states.len()]);
+        let mut exit_rates = vec![0.0_f64; states.len()];
+        let mut odds_beyond = vec![0.0_f64; states.len()];
         for (from, (state, _)) in states.iter().enumerate() {
             for process in self.working(state) {
                 let next = self.after_failure(state, process);
@@ -248,7 +249,8 @@ impl FaultChain {
             for index in (0..states.len()).filter(|&it| exit_rates[it] > 0.0) {
                 let inflow: f64 =
                     inflows[index].iter().map(|&(it, rate)| states[it].1 * rate).sum();
-                let (old, balanced) = (states[index].1, inflow / exit_rates[index]);
+                let old = states[index].1;
+                let balanced = inflow / exit_rates[index];
                 has_converged &= (balanced - old).abs() <= TOLERANCE * balanced;
                 // Under-relaxation prevents the oscillation to which the plain method is prone.
                 states[index].1 = 0.1 * old + 0.9 * balanced;

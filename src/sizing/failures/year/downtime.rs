@@ -67,8 +67,8 @@ pub(super) fn compute(
             shares[process].failures += probability * chain.processes[process].failure_rate * YEAR;
         }
         for (faults, probability) in split_by_age(chain, state.down(), *probability, &classes) {
-            let (served, seconds) =
-                (served(chain, model, faults.iter().copied()), probability * YEAR);
+            let served = served(chain, model, faults.iter().copied());
+            let seconds = probability * YEAR;
             add(&mut total, model, served, seconds);
             if is_service_down(served) {
                 blame(chain, model, &faults, seconds, shares);
@@ -117,7 +117,8 @@ fn split_by_age(
         let older_than = |age: Span| libm::exp(-rate * age.as_secs_f64());
         for (faults, probability) in std::mem::take(&mut cases) {
             let with_age = |age| [&faults[..], &[(process, age)]].concat();
-            let (mut age, mut remaining) = (Span::ZERO, probability);
+            let mut age = Span::ZERO;
+            let mut remaining = probability;
             for &delay in delays {
                 let younger = probability * (older_than(age) - older_than(delay));
                 if younger >= MIN_PROBABILITY {

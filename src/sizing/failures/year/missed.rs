@@ -131,7 +131,8 @@ fn starting_at(scenario: &Scenario, offset: Span) -> Scenario {
 
 /// Returns the repeating `stages` as seen from `offset` into their `period`.
 fn rotate(stages: &[RateStage], period: Span, offset: Span) -> Vec<RateStage> {
-    let (period, offset) = (period.as_nanos(), offset.as_nanos() % period.as_nanos());
+    let offset = offset.as_nanos() % period.as_nanos();
+    let period = period.as_nanos();
     let (past, future) = stages.split_at(stages.partition_point(|it| it.at.as_nanos() <= offset));
     let current = past.last().map(|stage| RateStage { at: Time::ZERO, ..*stage });
     let shift = |stage: &RateStage| RateStage {
@@ -205,9 +206,11 @@ impl Plan {
         shares: &mut [PartShare],
     ) -> YearlyMissed {
         let count = self.outages.len() as f64;
-        let (mut estimates, mut unrecovered) = (Vec::new(), 0);
+        let mut estimates = Vec::new();
+        let mut unrecovered = 0;
         for (outage, pair) in self.outages.iter().zip(results.chunks(2)) {
-            let ((usual, _), (missed, has_backlog)) = (pair[0].value, pair[1].value);
+            let (usual, _) = pair[0].value;
+            let (missed, has_backlog) = pair[1].value;
             let estimate = outage.weight * (missed - usual);
             for failure in &outage.failures {
                 let share = failure.guessed_harm / outage.guessed_harm();

@@ -102,8 +102,10 @@ impl<'a> OutageSampler<'a> {
 
     /// Returns the expected number of faxes in the first `seconds` of the scenario.
     pub(super) fn arrivals_until(&self, seconds: f64) -> f64 {
-        let (steps, per_week) = (seconds / STEP.as_secs_f64(), self.arrivals.len() - 1);
-        let (weeks, step) = (steps as usize / per_week, steps as usize % per_week);
+        let steps = seconds / STEP.as_secs_f64();
+        let per_week = self.arrivals.len() - 1;
+        let weeks = steps as usize / per_week;
+        let step = steps as usize % per_week;
         let within_step = steps.fract() * (self.arrivals[step + 1] - self.arrivals[step]);
         weeks as f64 * self.arrivals[per_week] + self.arrivals[step] + within_step
     }
@@ -159,7 +161,8 @@ impl<'a> OutageSampler<'a> {
     /// Fails one more process. Half of the probability is spread evenly, so that a rare failure is
     /// not crowded out by frequent ones.
     fn add_failure(&self, outage: &mut Outage, state: &mut FaultState, random: &mut RandomStream) {
-        let (total_rate, count) = (self.failure_rate(state), self.chain.working(state).count());
+        let total_rate = self.failure_rate(state);
+        let count = self.chain.working(state).count();
         let probability = |process: usize| self.chain.processes[process].failure_rate / total_rate;
         let even_share = if outage.failures.len() < BIASED_FAILURES { 0.5 } else { 0.0 };
         let biased =

@@ -133,7 +133,9 @@ impl Replayer<'_> {
         let mut changes: Vec<_> = changes.collect();
         changes.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
         // The clock stands still while nothing is pending, so that long repairs cannot overflow it.
-        let (mut now, mut down, mut error) = (Time::ZERO, CompactMap::new(), 0.0);
+        let mut now = Time::ZERO;
+        let mut down = CompactMap::new();
+        let mut error = 0.0;
         for (index, &(at, process, is_failure)) in changes.iter().enumerate() {
             if is_failure {
                 down.insert(process, now);
@@ -170,10 +172,13 @@ impl Replayer<'_> {
 
     /// Returns the downtime by which the phase differs from the computation.
     fn add_phase(&mut self, key: PhaseKey, weighted_seconds: f64) -> f64 {
-        let (chain, model, phases) = (self.chain, self.model, &mut self.phases);
+        let chain = self.chain;
+        let model = self.model;
+        let phases = &mut self.phases;
         let index = *self.indices.entry(key).or_insert_with_key(|key| {
             let processes = key.faults.iter().map(|it| it.0);
-            let (parts, hung) = (chain.parts_of(processes.clone()), chain.hung_parts(processes));
+            let parts = chain.parts_of(processes.clone());
+            let hung = chain.hung_parts(processes);
             phases.push(Phase {
                 computed: downtime::served(chain, model, key.faults.iter().copied()),
                 actual: model.served_with(&parts, &hung, &key.reactions),

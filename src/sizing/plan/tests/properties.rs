@@ -36,7 +36,8 @@ fn erlang_b(lines: u32, erlangs: f64) -> f64 {
 
 /// Returns the probability that a call has to wait.
 fn erlang_c(lines: u32, erlangs: f64) -> f64 {
-    let (blocking, lines) = (erlang_b(lines, erlangs), f64::from(lines));
+    let blocking = erlang_b(lines, erlangs);
+    let lines = f64::from(lines);
     if erlangs >= lines { 1.0 } else { lines * blocking / (lines - erlangs * (1.0 - blocking)) }
 }
 
@@ -278,7 +279,8 @@ fn assert_total_outage_misses_targets(seed: u64) {
         format!("{{ at = \"{hour:02}:00\", rate = \"{} /h\" }}", rng.random_range(20..80))
     });
     let stages = stages.collect::<Vec<_>>().join(", ");
-    let (lines, redials) = (rng.random_range(6..=12), rng.random_range(0..=3));
+    let lines = rng.random_range(6..=12);
+    let redials = rng.random_range(0..=3);
     let mut text = format!(
         "start = \"Mon 08:00\"\npolicy = \"{policy}\"\nfailover = {}\nlength = \"4 h\"\n[servers.fax]\ncount = {servers}\n\
          lines = {lines}\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"1 min\"\n[[traffic]]\nfrom = \"remote\"\n\

@@ -147,7 +147,8 @@ pub(super) fn assumptions(
     changed: Option<&PolicyFindings>,
     scenario: &Scenario,
 ) -> Table {
-    let (outage, failures) = (findings.outages[0], &findings.main().failures);
+    let outage = findings.outages[0];
+    let failures = &findings.main().failures;
     let window = clock(findings).format_window(outage);
     let time = match findings.outages.len() {
         1 => window.clone(),

@@ -227,6 +227,7 @@ pub(crate) fn set_options(set: &[String]) -> String {
 
 /// Returns the command that repeats the first run of the scenario `file` with these `options`.
 pub(super) fn replay_command(file: &str, options: &str) -> String {
-    let (command, file) = (format::command("run"), format::path_argument(file));
+    let command = format::command("run");
+    let file = format::path_argument(file);
     format!("{command} {file} --seed 1 {options}")
 }

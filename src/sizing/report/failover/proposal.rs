@@ -84,7 +84,8 @@ fn heading_with_scope(findings: &FailoverFindings, proposal: &Proposal, scope: &
     };
     let [missed, undecided] =
         [TargetVerdict::No, TargetVerdict::Undecided].map(|verdict| outcome.count(verdict));
-    let (total, verdict) = (outcome.failure_count(), outcome.verdict());
+    let total = outcome.failure_count();
+    let verdict = outcome.verdict();
     let mut scope = if total == 0 { "while nothing fails" } else { scope }.to_owned();
     if proposal.has_chosen_time && total > 0 {
         let start = clock(findings).format_instant(findings.outages[0].from);
@@ -301,7 +302,8 @@ fn describe_open_failures(
     for failure in
         outcome.failures.iter().filter(|failure| failure.kind == "server" && !is_baseline_missed)
     {
-        let (name, impact) = (failure.name(), &failure.impact);
+        let name = failure.name();
+        let impact = &failure.impact;
         let misses_sent_faxes = |result: &TargetResult| {
             result.verdict == TargetVerdict::No
                 && metrics::direction(&result.target.metric) != Some(Direction::Incoming)
@@ -364,7 +366,8 @@ pub(in crate::sizing::report) fn amount(value: f64) -> String {
 /// States the cost with the prices behind it, unless nothing changes.
 fn describe_cost(proposal: &Proposal) -> Option<String> {
     proposal.design.changes.first()?;
-    let (prices, mut rates) = (&proposal.prices, Vec::new());
+    let prices = &proposal.prices;
+    let mut rates = Vec::new();
     for item in proposal.bought_items() {
         let is_assumed = !prices.given.is_empty() && !prices.given.contains(&item);
         rates.push(format!(
@@ -374,7 +377,8 @@ fn describe_cost(proposal: &Proposal) -> Option<String> {
             if is_assumed { " (assumed)" } else { "" }
         ));
     }
-    let (cost, rates) = (amount(proposal.cost()), join_with_and(&rates));
+    let cost = amount(proposal.cost());
+    let rates = join_with_and(&rates);
     let mut text = if rates.is_empty() {
         format!("Additional cost: {cost}.")
     } else if prices.given.is_empty() {

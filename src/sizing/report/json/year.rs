@@ -55,7 +55,8 @@ fn availability(downtime: f64) -> f64 {
 }
 
 pub(super) fn year_json(year: &Year) -> YearJson<'_> {
-    let (downtime, missed) = (year.downtime.as_ref().ok(), year.missed.as_ref().ok());
+    let downtime = year.downtime.as_ref().ok();
+    let missed = year.missed.as_ref().ok();
     let of_direction = |direction: Direction| {
         let seconds = downtime?.by_direction[direction as usize]?;
         Some(DowntimeJson {

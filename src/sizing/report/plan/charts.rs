@@ -76,7 +76,8 @@ pub(crate) fn target_by_size(
     for (curve, stroke) in curves.iter().zip(Stroke::CURVES) {
         let mut points = Vec::new();
         for &(size, value) in curve.points {
-            let (x, y) = (f64::from(size), labels.curve_value(value));
+            let x = f64::from(size);
+            let y = labels.curve_value(value);
             points.push(scales.point(x, y));
             values.push(PlottedValue::new("", &curve.name, y, unit).at(x));
         }

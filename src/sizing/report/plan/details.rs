@@ -159,7 +159,8 @@ fn describe_headroom(plan: &Plan, headroom: &Headroom) -> [String; 2] {
         PlanningInput::CallTime => "call duration",
     };
     let percent = |factor: f64| ((factor - 1.0).abs() * 100.0).round();
-    let (met_percent, met_value) = (percent(headroom.met_at), scaled(headroom.met_at));
+    let met_percent = percent(headroom.met_at);
+    let met_value = scaled(headroom.met_at);
     let limit = match headroom.missed_at {
         _ if headroom.met_at < 1.0 => format!(
             "is too high; the targets are met at {met_value}, which is {met_percent} % less"

@@ -96,7 +96,8 @@ pub(super) fn describe_changes(design: &Design) -> String {
 
 /// Says how `faxsim test` can guard the answer, unless the file states the targets for that already.
 fn describe_guard(plan: &Plan) -> Option<String> {
-    let (targets, test) = (&plan.unstated_targets, format::command("test"));
+    let targets = &plan.unstated_targets;
+    let test = format::command("test");
     (!targets.is_empty())
         .then(|| format!("For `{test}` to guard this, put `targets = {targets:?}` into the file."))
 }

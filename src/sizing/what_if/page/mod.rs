@@ -234,7 +234,8 @@ fn capacity_boxes(control: &Control, value: &str, result: &SliderResult<'_>) -> 
     // Scale the gap with the number of boxes, so that its rendered width stays constant.
     let gap = (f64::from(box_count) * 0.025).min(3.0);
     let outline = |range: std::ops::Range<u32>| {
-        let (left, width) = (gap / 2.0, 10.0 - gap);
+        let left = gap / 2.0;
+        let width = 10.0 - gap;
         let boxes = range.map(|index| {
             format!("M{:.2} 1h{width:.2}v18h-{width:.2}z", f64::from(index * 10) + left)
         });

@@ -45,7 +45,8 @@ pub(super) fn find_doubt_without_call(
     job: &JobFacts<'_>,
     uses: &mut ExemptionUses,
 ) -> Option<String> {
-    let (observer, id) = (run.observer(), job.id);
+    let observer = run.observer();
+    let id = job.id;
     if !observer.in_doubt.contains(&id) {
         return None;
     }

@@ -111,6 +111,7 @@ pub(super) fn find_copies_in_one_domain(
             || observer.evidence.was_unavailable_for(job.id, peer);
         !uses.excuse(job.id, was_unavailable.then_some(Exemption::DisruptedCopy))
     })?;
-    let (domain, peer) = (&run.scenario().failure_domains[index].name, run.name_of(peer));
+    let domain = &run.scenario().failure_domains[index].name;
+    let peer = run.name_of(peer);
     Some(format!("job {} is stored only in {domain}, although {peer} had space", job.id.0))
 }

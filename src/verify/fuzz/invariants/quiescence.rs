@@ -98,7 +98,8 @@ pub(super) fn find_leftovers(run: &ObservedRun<'_>, uses: &mut ExemptionUses) ->
         if run.is_gone_for_good(id) {
             continue;
         }
-        let (name, view) = (run.name_of(id), server.view);
+        let name = run.name_of(id);
+        let view = server.view;
         let tombstones = if has_dead_server { view.mirrored } else { 0 };
         if view.jobs > exempt.len() + tombstones {
             let faxes = describe_faxes_of(run, id);

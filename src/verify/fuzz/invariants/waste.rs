@@ -36,7 +36,8 @@ pub fn servers(run: &ObservedRun<'_>) -> impl Iterator<Item = ServerId> + use<> 
 
 /// Returns how many more calls of `channels_per_call` channels `server` could start now.
 fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u32) -> u32 {
-    let (facts, scenario) = (WaitFacts::of(run), run.scenario());
+    let facts = WaitFacts::of(run);
+    let scenario = run.scenario();
     let lines = if run.can_call(server) { facts.unreserved_idle_lines(server) } else { 0 };
     if scenario.trunk_of(server).is_none() {
         return lines;
@@ -69,7 +70,8 @@ pub fn find_idle_line(run: &ObservedRun<'_>, servers: &BTreeSet<ServerId>) -> Op
             continue;
         };
         if possible_calls(run, server, widest) > 0 {
-            let (job, server) = (waiting[0].0, run.name_of(server));
+            let job = waiting[0].0;
+            let server = run.name_of(server);
             return Some(format!("job {job} waits for a line, although {server} could dial it"));
         }
     }
@@ -92,7 +94,8 @@ pub fn find_stranded_client(run: &ObservedRun<'_>) -> Option<String> {
             && size <= facts.max_document_size(own_server)
             && (!run.observer().is_pool || facts.has_space(own_server, size))
         {
-            let (server, own_server) = (run.name_of(server), run.name_of(own_server));
+            let server = run.name_of(server);
+            let own_server = run.name_of(own_server);
             return Some(format!(
                 "the client of job {} waits for {server}, which takes no faxes, although \
                  {own_server} is in service",
@@ -125,7 +128,8 @@ fn find_cut_off_upload(run: &ObservedRun<'_>, routes: &mut Routes<'_, '_>) -> Op
                 && routes.joins(job, other)
         });
         if let Some(other) = other {
-            let (server, other) = (run.name_of(server), run.name_of(other));
+            let server = run.name_of(server);
+            let other = run.name_of(other);
             return Some(format!(
                 "the client of job {} waits for {server}, although it reaches only {other}",
                 job.0
@@ -276,7 +280,8 @@ fn has_assignable_fax(run: &ObservedRun<'_>) -> bool {
 
 /// Returns whether `server` has everything that one more fax from the queue needs.
 fn could_fetch_fax(run: &ObservedRun<'_>, server: ServerId) -> bool {
-    let (facts, scenario) = (WaitFacts::of(run), run.scenario());
+    let facts = WaitFacts::of(run);
+    let scenario = run.scenario();
     let widest = scenario.traffic.iter().map(|traffic| traffic.channels).max().unwrap_or(1);
     run.has_spare_space(server, Bytes::ZERO)
         && facts.can_render(server)

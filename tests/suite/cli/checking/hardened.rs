@@ -48,7 +48,8 @@ fn drains_that_overlap_on_all_servers_duplicate_nothing() {
     for servers in [2, 3] {
         for delay in [0, 1, 5, 20] {
             let drain = |server: u32| {
-                let (at, length) = (12 + delay * (server - 1), 30 * server);
+                let at = 12 + delay * (server - 1);
+                let length = 30 * server;
                 format!("[[drains]]\nserver = 's{server}'\nat = '{at} min'\nfor = '{length} min'\n")
             };
             let scenario = format!(
@@ -122,7 +123,8 @@ fn second_copies_survive_the_loss_of_either_data_centre() {
     assert_meets(&east, &["delivered == 20"]);
     let both_domains = "[failure-domains.dc-west]\nparts = [\"w1\", \"w2\"]\n[clients.pc]";
     for (home, lost) in [("e1", "dc-west"), ("w1", "dc-west"), ("w1", "dc-east")] {
-        let (server, part) = (format!("server = {home:?}"), format!("part = {lost:?}"));
+        let server = format!("server = {home:?}");
+        let part = format!("part = {lost:?}");
         let changes = [
             ("[clients.pc]", both_domains),
             ("server = \"e1\"", server.as_str()),

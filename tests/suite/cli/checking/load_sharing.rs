@@ -236,7 +236,9 @@ fn short_restart_is_not_blamed_for_the_callers_that_a_batch_turns_away() {
     let [healthy, restarted] =
         ["", fault].map(|fault| TestDir::new(&format!("{BACKLOG_SITE}{fault}")));
     for policy in &POLICIES[..4] {
-        let (mut anyway, mut in_all, mut blamed) = (0, 0, 0);
+        let mut anyway = 0;
+        let mut in_all = 0;
+        let mut blamed = 0;
         for seed in 1..=quick_or_full(1, 10) {
             let command = format!("run office.toml --json --policy {policy} --seed {seed}");
             anyway += undelivered(&healthy.faxsim(&format!("{command} --causes none")).json());
@@ -259,7 +261,8 @@ fn reruns_agree_with_runs_of_the_changed_scenario() {
     let count_undelivered = |dir: &TestDir, command: &str| {
         undelivered(&dir.faxsim(&format!("{command} --json --causes none")).json())
     };
-    let (mut advised, mut rejected) = (0, 0);
+    let mut advised = 0;
+    let mut rejected = 0;
     for (seed, policy) in (1..=quick_or_full(6, 24)).zip(POLICIES[1..4].iter().cycle()) {
         let outage = if seed % 2 == 0 {
             format!("drains = [{{ server = 's1', at = '5 min', for = '{seed} min' }}]")
@@ -269,7 +272,9 @@ fn reruns_agree_with_runs_of_the_changed_scenario() {
         let dir = TestDir::new(&format!("{BACKLOG_SITE}{outage}"));
         let command = format!("run office.toml --policy {policy} --seed {seed}");
         let found = dir.faxsim(&format!("{command} --json")).json();
-        let (before, mut has_advice, mut has_outage) = (undelivered(&found), false, false);
+        let before = undelivered(&found);
+        let mut has_advice = false;
+        let mut has_outage = false;
         for rerun in found["causes"]["reruns"].as_array().unwrap() {
             let effects = rerun["effects"]
                 .as_array()

@@ -95,10 +95,12 @@ fn assert_python_equals_rust(seeds: std::ops::Range<u64>) {
     let Some(dir) = with_node(RING) else { return };
     // Twenty scenarios have more than 20 handovers and 200 deliveries.
     let count = seeds.clone().count().min(20);
-    let (mut handovers, mut deliveries) = (0, 0);
+    let mut handovers = 0;
+    let mut deliveries = 0;
     for scenario in generated_scenarios(seeds) {
         fs::write(dir.path("office.toml"), &scenario).unwrap();
-        let (python, rust) = (dir.run_node(STORY), dir.run_example(STORY));
+        let python = dir.run_node(STORY);
+        let rust = dir.run_example(STORY);
         assert_eq!((python.code, rust.code), (0, 0), "{}{}", python.stderr, rust.stderr);
         assert!(python.stdout == rust.stdout, "the stories differ in\n{scenario}");
         handovers += rust.stdout.matches(" hands job ").count();

@@ -316,7 +316,8 @@ budget = { losses = 6, stops = 2, deaths = 1, failures = 3, disks = 1 }
 fn message_delivery_and_loss_steps_match_the_log() {
     let dir = TestDir::new(OFFICE);
     fs::write(dir.path("three.log"), THREE_SERVER_LOG).unwrap();
-    let (mut arrived_count, mut lost_count) = (0, 0);
+    let mut arrived_count = 0;
+    let mut lost_count = 0;
     for seed in 0..10 {
         let replay_as = |format: &str| {
             let command_line =
@@ -336,7 +337,9 @@ fn message_delivery_and_loss_steps_match_the_log() {
                 _ => continue,
             };
             // An action reads `deliver FROM > TO LETTER ...`.
-            let [from, to, letter] = [words[1], words[3], words[4]];
+            let from = words[1];
+            let to = words[3];
+            let letter = words[4];
             // Heartbeats (`t`) and session-level acknowledgements (`told`, `shown`) are not in the
             // trace.
             if ["t", "told", "shown"].contains(&letter) {

@@ -277,7 +277,8 @@ fn handover_is_shown_message_by_message_until_its_call_ends() {
     // The receiver confirms the fax with the message d, as the call ends.
     let moments = [sent_at("d") - 5.0, sent_at("d") + 5.0];
     let Some(observed) = observe(&dir.path("out/film.html"), &moments) else { return };
-    let [during, after] = [&observed.moments[0][0], &observed.moments[1][0]];
+    let during = &observed.moments[0][0];
+    let after = &observed.moments[1][0];
     assert_eq!(
         (during.count_slots("handover"), during.count_slots("incoming"), during.arcs),
         (2, 0, 1)

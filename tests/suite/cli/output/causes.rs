@@ -57,7 +57,8 @@ fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
     let found = run(&dir, "");
     // The setting keeps channels of that trunk for callers.
     assert_eq!(causes(&found), ["channels", "lines+channels", "setting"]);
-    let (harm, failed) = (&found["harms"][0], &found["faxes"]["rejected"]);
+    let harm = &found["harms"][0];
+    let failed = &found["faxes"]["rejected"];
     assert_eq!(
         json!([harm["count"], harm["tested"], harm["failed_part"], harm["full_part"]]),
         json!([failed, true, null, "sip"])
@@ -218,7 +219,8 @@ fn gain_comes_with_its_price() {
 
 #[test]
 fn reservations_and_far_ends_are_causes() {
-    let (dir, sound) = (fixture("mine"), "--set patch.active=false --set power.active=false");
+    let dir = fixture("mine");
+    let sound = "--set patch.active=false --set power.active=false";
     assert!(
         causes(&run(&dir, &format!("{sound} --set remote.lines=1")))
             .contains(&"far_end".to_owned())

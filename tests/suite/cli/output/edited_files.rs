@@ -110,7 +110,8 @@ fn edited_result_stops_a_study_before_its_runs() {
 
 #[test]
 fn edited_page_outlasts_its_study() {
-    let (dir, command) = (TestDir::new(SITE), format!("{COMPARE} --replications 2"));
+    let dir = TestDir::new(SITE);
+    let command = format!("{COMPARE} --replications 2");
     finish(&dir, &format!("{command} --report study"));
     let edited = read(&dir, "study/index.html").replace("</h1>", "</h1>note");
     fs::write(dir.path("study/index.html"), &edited).unwrap();
@@ -169,7 +170,8 @@ fn study_recovers_from_a_crash_among_its_results() {
 #[test]
 #[cfg(unix)]
 fn concurrent_shards_and_merges_record_the_same_hashes() {
-    let (dir, study) = (TestDir::new(SITE), format!("{COMPARE} --replications 3 --report"));
+    let dir = TestDir::new(SITE);
+    let study = format!("{COMPARE} --replications 3 --report");
     finish(&dir, &format!("{study} whole"));
     let shards = [0, 1, 2].map(|number| format!("{study} parts --shard {number}/3"));
     let merges = ["--report", "", ""].map(|option| format!("merge parts {option}"));
@@ -189,7 +191,8 @@ fn concurrent_shards_and_merges_record_the_same_hashes() {
 
 #[test]
 fn missing_copy_of_the_scenario_is_restored() {
-    let (dir, command) = (TestDir::new(SITE), format!("{COMPARE} --replications 2 --out study"));
+    let dir = TestDir::new(SITE);
+    let command = format!("{COMPARE} --replications 2 --out study");
     finish(&dir, &command);
     let names = file_names(&dir.path("study"));
     fs::remove_file(dir.path("study/scenario.toml")).unwrap();

@@ -25,8 +25,8 @@ struct Site {
 /// Returns the same site for the same `seed`, but without any `cured` cause.
 fn generate(seed: u64, cured: &str) -> Site {
     let random = &mut ChaCha8Rng::seed_from_u64(seed);
-    let (bottleneck, part) =
-        (*BOTTLENECKS.choose(random).unwrap(), *FAULTS.choose(random).unwrap());
+    let bottleneck = *BOTTLENECKS.choose(random).unwrap();
+    let part = *FAULTS.choose(random).unwrap();
     let failure = if part == "drain" { "drain" } else { "fault" };
     let mut planted = match seed % 4 {
         0 => vec![failure],
@@ -36,7 +36,8 @@ fn generate(seed: u64, cured: &str) -> Site {
     planted.retain(|kind| *kind != cured);
     let [sent, received]: [u32; 2] = [random.random_range(80..200), random.random_range(30..120)];
     // A bottleneck has this percentage of what the mean load needs. Calls take 90 s.
-    let (share, erlangs): (u32, _) = (random.random_range(55..100), (sent + received) / 40);
+    let share: u32 = random.random_range(55..100);
+    let erlangs = (sent + received) / 40;
     let size =
         |kind, short: u32, enough| if planted.contains(&kind) { short.max(1) } else { enough };
     let mut text = format!(
@@ -64,7 +65,8 @@ fn generate(seed: u64, cured: &str) -> Site {
         )
         .unwrap();
     }
-    let (at, minutes) = (random.random_range(30..180), random.random_range(20..150));
+    let at = random.random_range(30..180);
+    let minutes = random.random_range(20..150);
     writeln!(
         text,
         "[[traffic]]\nname = 'sent'\nrate = '{sent} /h'\n[[traffic]]\nname = 'received'\nfrom = 'remote'\nrate = '{received} /h'\nredials = {}\n\
@@ -139,7 +141,8 @@ fn helpful_effects(rerun: &Value) -> impl Iterator<Item = &Value> {
 /// Returns whether the changes of `rerun` remove half of what it claims, on average over the `unchanged` runs.
 fn holds(dir: &TestDir, rerun: &Value, unchanged: &[Value]) -> bool {
     let set: Vec<_> = items(&rerun["changes"]).flat_map(options_for).collect();
-    let (mut claimed, mut removed) = (0, 0);
+    let mut claimed = 0;
+    let mut removed = 0;
     for (seed, before) in OTHER_SEEDS.into_iter().zip(unchanged) {
         let after = observe(dir, seed, &set);
         for effect in helpful_effects(rerun) {
@@ -153,7 +156,8 @@ fn holds(dir: &TestDir, rerun: &Value, unchanged: &[Value]) -> bool {
 fn check_stated_causes(count: u64) {
     let mut stated = 0;
     let mut harmful = 0;
-    let (mut refuted, mut unnamed) = (Vec::new(), Vec::new());
+    let mut refuted = Vec::new();
+    let mut unnamed = Vec::new();
     for seed in experiment_seeds(0..count) {
         let site = generate(seed, "");
         let dir = TestDir::new(&site.text);

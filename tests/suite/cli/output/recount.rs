@@ -269,8 +269,8 @@ fn check_plan_counts(seed: u64) -> bool {
         .replace("\nrate = ", "\nstages = [{ at = \"0 h\", rate = ")
         .replace("/h\"\n", "/h\" }, { at = \"3 h\", rate = \"0 /h\" }]\n");
     let component = *["server", "provider"].choose(&mut rng).unwrap();
-    let (start_minute, duration_minutes): (u32, u32) =
-        (rng.random_range(10..60), rng.random_range(10..200));
+    let start_minute: u32 = rng.random_range(10..60);
+    let duration_minutes: u32 = rng.random_range(10..200);
     let situation = format!("{component} down at 08:{start_minute} for {duration_minutes} min");
     let options =
         ["--json", "--replications", "2", "--choose", "s1.lines=1..2", "--also", &situation];
@@ -402,7 +402,8 @@ fn check_attributed_delay(seed: u64) -> bool {
     let delays: Vec<_> = delays.collect();
     let mean =
         |field: fn(&(f64, f64)) -> f64| delays.iter().map(field).sum::<f64>() / delays.len() as f64;
-    let [added, attributed] = [mean(|it| it.0), mean(|it| it.1)];
+    let added = mean(|it| it.0);
+    let attributed = mean(|it| it.1);
     // Retries and dropped calls account for a few minutes of difference.
     assert!(
         attributed <= 1.5 * added.max(0.0) + 300.0,

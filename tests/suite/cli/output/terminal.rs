@@ -213,7 +213,8 @@ fn missing_what_if_page_is_mentioned_only_if_a_slider_is_requested() {
 
 #[test]
 fn colour_marks_met_and_missed_unless_it_is_unwanted() {
-    let [red, green] = ["\u{1b}[31m", "\u{1b}[32m"];
+    let red = "\u{1b}[31m";
+    let green = "\u{1b}[32m";
     let dir = TestDir::new(OFFICE);
     let command =
         "failover office.toml --part server14 --at 9min --for 5min --replications 20 2> /dev/null";

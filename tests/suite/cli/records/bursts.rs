@@ -145,7 +145,8 @@ impl Traffic {
 /// would be lost that go beyond the first `n`, so one pass answers for every `n`.
 fn lines_needed(calls: &[Call]) -> usize {
     const MAX_LINES: usize = 1_000;
-    let (mut free_from, mut carried) = ([0.0; MAX_LINES], [0; MAX_LINES]);
+    let mut free_from = [0.0; MAX_LINES];
+    let mut carried = [0; MAX_LINES];
     for &(start, duration) in calls {
         let mut line = 0;
         while free_from[line] > start {
@@ -154,7 +155,8 @@ fn lines_needed(calls: &[Call]) -> usize {
         free_from[line] = start + duration;
         carried[line] += 1;
     }
-    let (mut lines, mut lost) = (0, calls.len());
+    let mut lines = 0;
+    let mut lost = calls.len();
     while lost * 100 >= calls.len() {
         lost -= carried[lines];
         lines += 1;
@@ -316,8 +318,8 @@ mod experiments {
                 let mut stream = RandomStreams::new(seed, 0).stream(kind);
                 let traffic = Traffic::draw(kind, &mut stream);
                 let (dir, _) = fit(&traffic.calls(2 + stream.below(4), &mut stream), "in");
-                let ((lines, warns), truth) =
-                    (plan(&dir, SIZE_INCOMING), traffic.true_lines(&mut stream));
+                let (lines, warns) = plan(&dir, SIZE_INCOMING);
+                let truth = traffic.true_lines(&mut stream);
                 println!("{kind} {seed}: {lines} lines for {truth}, warning: {warns}, {traffic:?}");
                 let column = if lines.abs_diff(truth) <= tolerance(truth) {
                     usize::from(warns)

@@ -43,7 +43,9 @@ fn office_hours(day: u64, hour: u64) -> f64 {
 }
 
 fn format_date(seconds: u64) -> String {
-    let (day, hour, minute) = (seconds / DAY + 2, seconds / 3_600 % 24, seconds / 60 % 60);
+    let day = seconds / DAY + 2;
+    let hour = seconds / 3_600 % 24;
+    let minute = seconds / 60 % 60;
     format!("2026-03-{day:02} {hour:02}:{minute:02}:{:02}", seconds % 60)
 }
 
@@ -69,7 +71,8 @@ fn fit(calls: &[Call]) -> (TestDir, String, String) {
 fn recount_blocking(calls: &[Call], lines: usize) -> f64 {
     let mut calls = calls.to_vec();
     calls.sort_unstable();
-    let (mut free_from, mut blocked) = (vec![0; lines], 0);
+    let mut free_from = vec![0; lines];
+    let mut blocked = 0;
     for (start, duration) in &calls {
         match free_from.iter_mut().find(|free_from| **free_from <= *start) {
             Some(free_from) => *free_from = start + duration,
@@ -108,7 +111,8 @@ fn model_of_differing_days_blocks_as_many_calls_as_the_log_would() {
         model.contains("\nday-variation = 0.") && !output.contains("Warning"),
         "{output}{model}"
     );
-    let (expected, predicted) = (recount_blocking(&calls, 7), model_blocking(&dir, 7));
+    let expected = recount_blocking(&calls, 7);
+    let predicted = model_blocking(&dir, 7);
     assert!((0.7..1.5).contains(&(predicted / expected)), "{predicted} {expected}");
     // With the mean volume on every day, the same model blocks far fewer.
     let steady: Vec<_> = model.lines().filter(|line| !line.starts_with("day-variation")).collect();
@@ -128,7 +132,8 @@ fn one_off_rush_is_named_and_does_not_become_weekly() {
         );
         assert!(!text.contains("holdout") && !text.contains("day-variation"), "{text}");
     }
-    let (expected, predicted) = (recount_blocking(&usual, 4), model_blocking(&dir, 4));
+    let expected = recount_blocking(&usual, 4);
+    let predicted = model_blocking(&dir, 4);
     assert!((0.75..1.33).contains(&(predicted / expected)), "{predicted} {expected}");
 }
 

@@ -25,7 +25,8 @@ fn log_row(
     (pages, seconds): (u32, u32),
     reason: &str,
 ) -> String {
-    let (day, minute_of_day) = (minute / 1_440, minute % 1_440 + 480);
+    let day = minute / 1_440;
+    let minute_of_day = minute % 1_440 + 480;
     let [local, remote] = endpoints;
     let endpoints = match kind {
         "RECV" => format!("fax\t\"{local}\"\t\"{remote}\""),
@@ -227,7 +228,8 @@ fn same_calls_give_the_same_model_in_every_record_format() {
     });
     let unix_time = |text: &str| {
         let date = text.parse::<toml::value::Datetime>().ok()?;
-        let (date, time) = (date.date?, date.time?);
+        let time = date.time?;
+        let date = date.date?;
         // The first of May 2026 is day 20,574 since 1970.
         let days = 20_573 + i64::from(date.day);
         Some(

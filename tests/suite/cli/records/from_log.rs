@@ -200,8 +200,8 @@ fn assert_model_predicts_site_with_format(
     let expected = summarize(&test_rows);
 
     faxsim(dir, "new model.toml --from-log early");
-    let (next_seed, threads) =
-        (AtomicU32::new(1), thread::available_parallelism().map_or(1, usize::from));
+    let next_seed = AtomicU32::new(1);
+    let threads = thread::available_parallelism().map_or(1, usize::from);
     let run_worker = || {
         let mut measured = Vec::new();
         loop {

@@ -133,7 +133,9 @@ fn received_calls_last_as_long_as_their_call_rows() {
 /// and a failed fax may be retried.
 fn generated_log(seed: u64) -> String {
     let mut stream = RandomStreams::new(seed, 0).stream("log");
-    let (mut log, mut job, mut id) = (String::new(), 0, 0);
+    let mut log = String::new();
+    let mut job = 0;
+    let mut id = 0;
     for modem in 0..2 {
         let mut now = 0;
         for number in 0..30 {

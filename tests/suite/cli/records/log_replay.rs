@@ -209,7 +209,8 @@ fn job_numbers_and_file_names_may_be_reused() {
 fn simultaneous_calls_come_from_different_callers() {
     for caller in ["", "-", "5550199"] {
         let call = |line_number: u32| {
-            let (modem, file) = (format!("ttyS{line_number}"), format!("fax{line_number}.tif"));
+            let modem = format!("ttyS{line_number}");
+            let file = format!("fax{line_number}.tif");
             log_row(["02/01/24 10:00", "RECV", &modem, &file, "100", caller, "9", "0:04:00", ""])
         };
         let result =
@@ -295,7 +296,8 @@ fn incoming_calls_go_to_their_logged_servers() {
     let office = OFFICE.replace("[clients.pc]", "[servers.south]\nlan = \"lan1\"\n[clients.far]\nlan = \"lan1\"\nserver = \"south\"\n[clients.pc]");
     let traffic = LOG_TRAFFIC.replace("\"pc\"", "[\"far\", \"pc\"]");
     let call = |modem: &str, minute: u32| {
-        let (date, file) = (format!("02/01/24 10:{minute}"), format!("{minute}.tif"));
+        let date = format!("02/01/24 10:{minute}");
+        let file = format!("{minute}.tif");
         log_row([&date, "RECV", modem, &file, &format!("10{minute}"), "555", "1", "0:01:00", ""])
     };
     let dir = TestDir::new(&format!("{office}{traffic}"));

@@ -173,7 +173,9 @@ fn faxes_reported_as_taken_over(dir: &TestDir, options: &str) -> u64 {
 
 #[test]
 fn takeover_helps_in_every_example_of_the_patent_and_has_its_reason() {
-    let [disk, line, modem] = ["disk_full", "lines_", "modem_down"];
+    let disk = "disk_full";
+    let line = "lines_";
+    let modem = "modem_down";
     let cases: [(&str, &[_]); 12] = [
         ("embodiment-1", &[(15, 14, disk)]),
         ("embodiment-2", &[(15, 14, line)]),

@@ -79,7 +79,8 @@ fn generated_scenarios_are_equal_in_both_spellings() {
 
 #[test]
 fn commands_print_the_same_data_in_both_spellings() {
-    let (dir, older_dir) = (TestDir::new(SITE), TestDir::new(&in_older_words(SITE)));
+    let dir = TestDir::new(SITE);
+    let older_dir = TestDir::new(&in_older_words(SITE));
     for command in [
         "run office.toml --json --set policy=hardened --set clients.pc.server=fax2 --set fax1.disk=3MiB",
         "run office.toml --json --set servers.more={disk='2MiB'} --set load-balancers.main.overflow=false",
@@ -88,7 +89,8 @@ fn commands_print_the_same_data_in_both_spellings() {
         "plan office.toml --json --choose fax.lines=1..2 --target duplicates<1 --replications 3",
         "failover office.toml --json --part fax1.modem,fax1.disk --for 10min --replications 2",
     ] {
-        let (output, older) = (dir.faxsim(command), older_dir.faxsim(&in_older_words(command)));
+        let output = dir.faxsim(command);
+        let older = older_dir.faxsim(&in_older_words(command));
         assert!(output.code != 2 && !output.stdout.is_empty(), "{command}: {output:?}");
         assert_eq!(
             (output.code, output.stdout, output.stderr),

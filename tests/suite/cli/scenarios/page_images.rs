@@ -27,7 +27,8 @@ at = "0 s"
 /// Returns a PBM image of a bill (an invoice) with two pages: a white one of 10 scan lines and a
 /// black one of 2,000. Each scan line has 1,728 pixels, or 216 bytes.
 fn bill_pbm() -> Vec<u8> {
-    let (white, black) = (vec![0; 10 * 216], vec![0xFF; 2_000 * 216]);
+    let white = vec![0; 10 * 216];
+    let black = vec![0xFF; 2_000 * 216];
     [b"P4 1728 10\n".as_slice(), &white, b"P4 1728 2000\n", &black].concat()
 }
 
@@ -54,7 +55,8 @@ fn explain_reports_encoded_page_sizes() {
         |scan_lines: u64, run_bits: u64| (scan_lines * (12 + run_bits) + 6 * 12_u64).div_ceil(8);
     // A black scan line takes 8 bits for a leading white run of length zero, 13 for the make-up
     // code and 10 for the terminating code.
-    let (white_line_bits, black_line_bits) = (9 + 8, 8 + 13 + 10);
+    let white_line_bits = 9 + 8;
+    let black_line_bits = 8 + 13 + 10;
     // The white page is read as standard resolution and the black one as fine. Converting to the
     // other resolution doubles or halves the scan lines.
     assert_eq!(
@@ -194,12 +196,14 @@ fn pdf(content: &str) -> String {
         page,
         &format!("<< /Length {} >>\nstream\n{content}\nendstream", content.len()),
     ];
-    let (mut file, mut index) = ("%PDF-1.4\n".to_owned(), "0000000000 65535 f \n".to_owned());
+    let mut file = "%PDF-1.4\n".to_owned();
+    let mut index = "0000000000 65535 f \n".to_owned();
     for (number, object) in (1..).zip(objects) {
         writeln!(index, "{:010} 00000 n ", file.len()).unwrap();
         writeln!(file, "{number} 0 obj\n{object}\nendobj").unwrap();
     }
-    let (trailer, start) = ("trailer\n<< /Size 6 /Root 1 0 R >>", file.len());
+    let trailer = "trailer\n<< /Size 6 /Root 1 0 R >>";
+    let start = file.len();
     format!("{file}xref\n0 6\n{index}{trailer}\nstartxref\n{start}\n%%EOF\n")
 }
 

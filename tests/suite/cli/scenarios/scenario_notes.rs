@@ -83,7 +83,9 @@ fn every_command_warns_once_on_standard_error() {
 #[test]
 fn each_way_to_be_unusable_has_its_warning() {
     let dir = TestDir::new(SITE);
-    let (group, trunk, standby) = ("load balancer `main`", "trunk `sip`", "standby `spare`");
+    let group = "load balancer `main`";
+    let trunk = "trunk `sip`";
+    let standby = "standby `spare`";
     let as_alternative = "office.number=a;in.other-numbers=[\"b\", \"main\"]";
     for (set, part, reason) in [
         ("office.number=a", group, "no client's number"),
@@ -134,7 +136,8 @@ fn generate_site(seed: u64) -> String {
     let mut text = format!("policy = \"{policy}\"\nlength = \"40 min\"\n");
     let _ = writeln!(text, "failover = {}", pick(&["false", "false", "false", "true"]));
     text += "[servers.a]\n[servers.b]\n[servers.c]\n";
-    let (primary, switchover) = (pick(&servers), pick(&["1 min", "1 min", "1 h"]));
+    let primary = pick(&servers);
+    let switchover = pick(&["1 min", "1 min", "1 h"]);
     let _ = writeln!(text, "[servers.spare]\nstandby-for = \"{primary}\"");
     let _ = writeln!(text, "switchover-time = \"{switchover}\"");
     let _ = writeln!(text, "[[faults]]\npart = \"{primary}\"\nat = \"10 min\"");
@@ -146,7 +149,8 @@ fn generate_site(seed: u64) -> String {
     );
     let _ = writeln!(text, "{}", pick(&["", "incoming-only = 2", "outgoing-only = 2"]));
     for client in ["x", "y"] {
-        let (server, number) = (pick(&servers), pick(&["main", "main", "a", "b"]));
+        let server = pick(&servers);
+        let number = pick(&["main", "main", "a", "b"]);
         let _ = writeln!(text, "[clients.{client}]\nserver = \"{server}\"\nnumber = \"{number}\"");
     }
     let _ = writeln!(text, "[[traffic]]\nfrom = \"{}\"\nrate = \"60 /h\"", pick(&["x", "y"]));

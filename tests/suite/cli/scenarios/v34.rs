@@ -161,9 +161,11 @@ fn call_uses_the_lower_v34_rate_or_falls_back() {
 #[test]
 fn share_of_v34_calls_is_binomial() {
     for (seed, share) in [0.0, 0.05, 0.3, 0.7, 0.95, 1.0_f64].into_iter().enumerate() {
-        let (seed, option) = (format!("seed={seed}"), format!("remote.v34-share={share}"));
+        let seed = format!("seed={seed}");
+        let option = format!("remote.v34-share={share}");
         let jobs = v34_by_job(&[&seed, &option, "length=2 d"]);
-        let (all, with_v34) = (jobs.len() as f64, jobs.values().filter(|&&it| it).count() as f64);
+        let all = jobs.len() as f64;
+        let with_v34 = jobs.values().filter(|&&it| it).count() as f64;
         let deviation = (all * share * (1.0 - share)).sqrt();
         assert!((with_v34 - all * share).abs() <= 3.5 * deviation, "{with_v34} of {all}, {option}");
     }
@@ -235,7 +237,8 @@ fn offered_load_has_the_call_times_of_a_run() {
 fn handover_call_uses_v34_only_if_both_servers_have_it() {
     let text = include_str!("../../../../scenarios/patent/embodiment-4.toml");
     let seconds = |set: &[&str]| calls(text, set).between_servers;
-    let [sender, helper] = ["server14.modem=33600 V.34", "server15.modem=33600 V.34"];
+    let sender = "server14.modem=33600 V.34";
+    let helper = "server15.modem=33600 V.34";
     let v17 = seconds(&[]);
     assert!((seconds(&[sender]) - v17).abs() < 1e-6 && (seconds(&[helper]) - v17).abs() < 1e-6);
     assert!(seconds(&[sender, helper]) < v17 - 1.0);

@@ -183,7 +183,8 @@ fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
         command.env("SLURM_ARRAY_TASK_ID", "2").env_remove("SLURM_ARRAY_TASK_STEP");
         CommandOutput::from(command.envs(variables).output().unwrap())
     };
-    let [min_variable, max_variable] = ["SLURM_ARRAY_TASK_MIN", "SLURM_ARRAY_TASK_MAX"];
+    let min_variable = "SLURM_ARRAY_TASK_MIN";
+    let max_variable = "SLURM_ARRAY_TASK_MAX";
     let count_variable = "SLURM_ARRAY_TASK_COUNT";
     let single_task =
         slurm([(min_variable, "2"), (max_variable, "2"), (count_variable, "1")]).expect_error(2);

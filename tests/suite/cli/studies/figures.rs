@@ -69,7 +69,8 @@ fn numbers(svg: &str, pattern: &str) -> Vec<Vec<f64>> {
 
 /// Returns the position of `value` on a linear axis with these `[position, label]` ticks.
 fn position_on_axis(ticks: &[Vec<f64>], value: f64) -> f64 {
-    let (first, last) = (&ticks[0], &ticks[ticks.len() - 1]);
+    let first = &ticks[0];
+    let last = &ticks[ticks.len() - 1];
     first[0] + (value - first[1]) / (last[1] - first[1]) * (last[0] - first[0])
 }
 

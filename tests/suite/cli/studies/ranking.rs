@@ -225,7 +225,8 @@ fn departments(names: [&str; 4], order: [usize; 4]) -> String {
 
 #[test]
 fn renamed_and_reordered_clients_get_the_same_faxes() {
-    let (mut random, mut order) = (ChaCha8Rng::seed_from_u64(4), [0, 1, 2, 3]);
+    let mut random = ChaCha8Rng::seed_from_u64(4);
+    let mut order = [0, 1, 2, 3];
     let mut names = ["a", "b", "c", "d", "e", "f", "g"];
     let old = departments(["a", "b", "c", "d"], order);
     let command = "compare old.toml new.toml --replications 2 --metric s1.sent,s2.sent,s3.received,calls.busy --json";

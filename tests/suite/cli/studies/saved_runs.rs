@@ -484,7 +484,8 @@ fn merge_accepts_shards_of_different_builds_whose_samples_agree() {
     let dir = TestDir::new(SITE);
     let other = other_build(&dir, programs::faxsim_path().as_ref());
     for (index, command) in first_if_quick(1, &COMMANDS[..2]).into_iter().enumerate() {
-        let (whole, parts) = (format!("whole{index}"), format!("parts{index}"));
+        let whole = format!("whole{index}");
+        let parts = format!("parts{index}");
         let code = run(&dir, &format!("{command} --out {whole}")).code;
         run(&dir, &format!("{command} --out {parts} --shard 0/2")).expect_success();
         run_with(&dir, &other, &format!("{command} --out {parts} --shard 1/2")).expect_success();

@@ -20,7 +20,8 @@ fn read_rows(dir: &TestDir, name: &str) -> Vec<Row> {
 fn fax_records_add_up_to_the_metrics() {
     let dir = TestDir::new(OFFICE);
     assert_eq!(dir.faxsim(&format!("{STUDY} --out study --fax-records faxes.csv")).code, 0);
-    let (faxes, runs) = (read_rows(&dir, "faxes.csv"), read_rows(&dir, "study/data/runs.csv"));
+    let faxes = read_rows(&dir, "faxes.csv");
+    let runs = read_rows(&dir, "study/data/runs.csv");
     assert_eq!(runs.len(), 2 * 2 * 2 * 2);
     assert!(runs.iter().any(|run| run["metric"] == "rejected" && run["value"] != "0"));
     for run in runs {

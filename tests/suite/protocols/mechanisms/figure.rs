@@ -76,7 +76,8 @@ struct Axis {
 
 impl Axis {
     fn covering(curve: &[Point]) -> Self {
-        let (least, greatest) = (curve[0].x, curve[curve.len() - 1].x);
+        let least = curve[0].x;
+        let greatest = curve[curve.len() - 1].x;
         let steps = [0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0];
         let step = steps.into_iter().find(|step| (greatest - least) / step <= MAX_TICKS).unwrap();
         Self { step, first_tick: (least / step).floor(), last_tick: (greatest / step).ceil() }

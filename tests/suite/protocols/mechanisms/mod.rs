@@ -123,7 +123,8 @@ impl Study {
         }
         options.push(format!("--vary={}={helps_at},{does_not_help_at}", self.swept_key));
         let curves = self.run(&options);
-        let (without, with) = (&curves[0], &curves[1]);
+        let without = &curves[0];
+        let with = &curves[1];
         assert!(with[0].low - without[0].high > CLEAR_GAIN, "{helps_at}: {curves:?}");
         assert!(with[1].mean - without[1].mean < NEGLIGIBLE_GAIN, "{does_not_help_at}: {curves:?}");
     }

@@ -178,10 +178,12 @@ pub(crate) fn assert_sequence(name: &str, actual: &str, golden: &str, detects: &
     if actual == golden {
         return;
     }
-    let (actual, golden): (Vec<_>, Vec<_>) = (actual.lines().collect(), golden.lines().collect());
+    let actual: Vec<_> = actual.lines().collect();
+    let golden: Vec<_> = golden.lines().collect();
     let rows = (0..actual.len().max(golden.len())).map(|row| {
         let line = |lines: &[&str]| lines.get(row).copied().unwrap_or("-").to_owned();
-        let (expected, found) = (line(&golden), line(&actual));
+        let expected = line(&golden);
+        let found = line(&actual);
         let marker = if expected == found { ' ' } else { '!' };
         format!("{marker} {expected:32} {found}\n")
     });

@@ -89,7 +89,8 @@ impl BrokenSite {
         // Every other site tests load sharing: the client's server needs help, and has a choice.
         let needs_help = seed.is_multiple_of(2) && direction != Direction::Internal;
         let count = generator.pick(if needs_help { &[3, 4] } else { &[2, 2, 3, 4] });
-        let (servers, is_redundant) = (&["a", "b", "c", "d"][..count], seed.is_multiple_of(3));
+        let servers = &["a", "b", "c", "d"][..count];
+        let is_redundant = seed.is_multiple_of(3);
         generator.add_policy();
         generator.add_servers(servers, is_redundant);
         generator.add_trunks(servers);
@@ -190,7 +191,8 @@ impl Generator {
             }
         }
         if strategy == "custom" {
-            let (order, expression) = (self.pick(&["highest", "lowest"]), self.pick(&EXPRESSIONS));
+            let order = self.pick(&["highest", "lowest"]);
+            let expression = self.pick(&EXPRESSIONS);
             self.line(&format!("[policies.custom]\n{order} = '{expression}'"));
             self.key("ties", &["'chance'", "'first'"]);
         }
@@ -269,7 +271,8 @@ impl Generator {
             self.key("overflow", &["true", "false"]);
             self.key("health-check-delay", &["'0 s'", NEVER]);
         }
-        let (lan, known) = (self.pick(&LANS), &servers[..self.pick(&[1, 2])]);
+        let lan = self.pick(&LANS);
+        let known = &servers[..self.pick(&[1, 2])];
         self.line(&format!("[clients.pc]\nlan = '{lan}'\nserver = {known:?}"));
         self.key("number", &["'a'", "'main'"]);
         // Only the short document can be copied by a call while its sender waits.

@@ -81,7 +81,10 @@ impl Trial {
 }
 
 fn assert_availability_matches_deliveries(seeds: Range<u64>) {
-    let (mut sites, mut down, mut partial, mut disagreements) = (0, 0, 0, Vec::new());
+    let mut sites = 0;
+    let mut down = 0;
+    let mut partial = 0;
+    let mut disagreements = Vec::new();
     let mut stranded = 0;
     for seed in seeds {
         for direction in [Direction::Outgoing, Direction::Incoming, Direction::Internal] {
@@ -102,8 +105,8 @@ fn assert_availability_matches_deliveries(seeds: Range<u64>) {
             let disagrees = trial.is_down != (trial.delivered == 0) || !is_fraction_right;
             stranded += u32::from(disagrees && is_stranded);
             if disagrees && !is_stranded {
-                let (Trial { predicted, delivered, offered, .. }, text) =
-                    (trial, site.with_faxes(12));
+                let Trial { predicted, delivered, offered, .. } = trial;
+                let text = site.with_faxes(12);
                 disagreements.push(format!(
                     "# Seed {seed}: {delivered} of {offered} got through, not {predicted:.3}\n{text}"
                 ));

@@ -34,7 +34,8 @@ impl Observer for Undialled {
 fn backlog_and_recovery_follow_the_fluid_model() {
     for seed in 0..20 {
         let random = &mut stream(seed);
-        let (lines, minutes) = (2 + random.below(5), 120 + random.below(120));
+        let lines = 2 + random.below(5);
+        let minutes = 120 + random.below(120);
         let capacity = f64::from(lines) * 30.0;
         let rate = capacity * (0.5 + 0.3 * random.unit_open());
         let arrivals = format!("interval = \"{:.3} s\"", 3_600.0 / rate);

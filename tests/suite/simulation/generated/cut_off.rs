@@ -49,7 +49,8 @@ fn on_time_fractions(mut site: Site, runs: u32) -> [f64; 3] {
         ];
         let loaded =
             scenario::parse("site.toml", &site.0.to_string(), &Overrides { seed: None, set });
-        let (mut scenario, mut sum) = (loaded.unwrap().scenario, 0.0);
+        let mut scenario = loaded.unwrap().scenario;
+        let mut sum = 0.0;
         for _ in 0..runs {
             scenario.seed += 1;
             let run = simulation::run(&scenario, &mut (), &mut |_| true).expect("the run ends");
@@ -71,7 +72,8 @@ fn is_cut_worse([cut_off, crashed, intact]: [f64; 3]) -> bool {
 }
 
 fn assert_relation_holds(seeds: Range<u64>) {
-    let (mut violations, mut survivors) = (Vec::new(), 0);
+    let mut violations = Vec::new();
+    let mut survivors = 0;
     for seed in seeds.clone() {
         let site = Site::generate(seed);
         let first = on_time_fractions(site.clone(), RUNS[0]);

@@ -106,7 +106,8 @@ pub(super) fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
 
 #[test]
 fn every_key_and_fault_is_generated_or_exempt() {
-    let (mut generated_keys, mut generated_fault_kinds) = (BTreeSet::new(), BTreeSet::new());
+    let mut generated_keys = BTreeSet::new();
+    let mut generated_fault_kinds = BTreeSet::new();
     for policy in ["hardened", "shared-queue"] {
         let text = format!("policy = '{policy}'\n{NETWORK}");
         let network = BaseNetwork::new(

@@ -165,7 +165,8 @@ fn violations(relation: Relation, first_seed: u64, site_count: usize) -> Vec<(St
         let differences = Comparison { pair: &pair, scenarios }.differences();
         if !differences.is_empty() {
             let examples = differences[..differences.len().min(3)].join(", ");
-            let (policy, count) = (&pair.before.0["policy"], differences.len());
+            let policy = &pair.before.0["policy"];
+            let count = differences.len();
             violations.push((format!("site {seed}, {policy}: {count} differ: {examples}"), pair));
         }
     }
@@ -174,7 +175,8 @@ fn violations(relation: Relation, first_seed: u64, site_count: usize) -> Vec<(St
 
 /// Tries every relation on its number of sites, as changed by `scale`. A failure saves the sites.
 fn assert_relations_hold(first_seed: u64, scale: fn(usize) -> usize) {
-    let (mut report, mut folder) = (Vec::new(), None);
+    let mut report = Vec::new();
+    let mut folder = None;
     for (name, relation, site_count) in RELATIONS {
         for (summary, pair) in violations(relation, first_seed, scale(site_count)) {
             let folder = folder.get_or_insert_with(|| tempfile::tempdir().unwrap().keep());

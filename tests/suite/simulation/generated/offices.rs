@@ -72,7 +72,8 @@ impl Observer for Trace {
 }
 
 fn reachable_lans(outline: &Outline, from: LanId, down: &[Part]) -> Vec<LanId> {
-    let (mut reached, mut frontier) = (Vec::new(), vec![from]);
+    let mut reached = Vec::new();
+    let mut frontier = vec![from];
     while let Some(lan) = frontier.pop() {
         if reached.contains(&lan) || down.contains(&Part::Lan(lan)) {
             continue;
@@ -94,7 +95,8 @@ fn permits(keys: &toml::Value, key: &str, name: &str) -> bool {
 
 #[test]
 fn failed_clients_change_no_other_traffic() {
-    let (mut not_submitted, mut postponed) = (0, 0);
+    let mut not_submitted = 0;
+    let mut postponed = 0;
     for seed in 0..quick_or_full(40, 500) {
         let mut site = Site::with_offices(seed);
         site.0.remove("warm-up");
@@ -139,10 +141,12 @@ mod experiments {
 
     #[test]
     fn calls_use_only_the_trunks_numbers_and_lines_that_they_may() {
-        let (mut calls_in_network_outages, mut timeouts) = (0, 0);
+        let mut calls_in_network_outages = 0;
+        let mut timeouts = 0;
         for seed in experiment_seeds(0..quick_or_full(25, 1_500)) {
             let site = Site::with_offices(seed);
-            let (scenario, mut trace) = (site.load().unwrap().scenario, Trace::default());
+            let scenario = site.load().unwrap().scenario;
+            let mut trace = Trace::default();
             simulation::run(&scenario, &mut trace, &mut |_| true).unwrap();
             assert_eq!(trace.messages_from_failed_clients, 0, "site {seed}");
             let outline = Outline::of(&scenario);

@@ -572,7 +572,8 @@ impl SiteGenerator {
         remotes: &[String],
         numbers: &[String],
     ) {
-        let (clients, remotes) = (self.rng.choose_subset(clients), self.rng.choose_subset(remotes));
+        let clients = self.rng.choose_subset(clients);
+        let remotes = self.rng.choose_subset(remotes);
         let mut keys = self.optional_keys(ANY_TRAFFIC);
         let mut rate = self.rng.choose(&[20, 60, 150]);
         // The first source is always outbound.

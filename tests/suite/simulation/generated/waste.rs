@@ -34,7 +34,8 @@ fn find_waste(scenario: &Scenario) -> Option<String> {
 
 /// A failure saves the sites.
 fn assert_nothing_is_wasted(generate: fn(u64) -> Site, seeds: Range<u64>) {
-    let (mut report, mut folder) = (Vec::new(), None);
+    let mut report = Vec::new();
+    let mut folder = None;
     for seed in seeds {
         let site = generate(seed);
         if let Some(description) = find_waste(&site.load().unwrap().scenario) {
@@ -59,7 +60,8 @@ fn batch_is_sent_on_all_lines_and_channels() {
     let mut rng = Sampler(RandomStreams::new(1, 0).stream("batches"));
     for _ in 0..60 {
         let policy = rng.choose(&["conventional", "patent", "shared-queue", "ideal-pool"]);
-        let (lines, faxes) = (2 + rng.below(10), 50 + rng.below(50));
+        let lines = 2 + rng.below(10);
+        let faxes = 50 + rng.below(50);
         let mut text = format!(
             "policy = '{policy}'\nlength = '2 h'\nlans.lan.ideal = true\n\
              servers.fax = {{ count = 2, lines = {lines}, disk = '1 GiB', imaging-rate = '1 Gbit/s' }}\n\

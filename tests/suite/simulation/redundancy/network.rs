@@ -44,13 +44,15 @@ fn a_fax_waits_for_the_repair_only_if_no_path_is_left() {
     let mut counts = [0; 3];
     for seed in 0..200 {
         let mut random = RandomStreams::new(seed, 0).stream("mesh");
-        let (lans, reroute_secs) = (2 + random.below(4), 2 + random.below(100));
+        let lans = 2 + random.below(4);
+        let reroute_secs = 2 + random.below(100);
         let mut text = format!(
             "length = '2 h'\nreroute-time = '{reroute_secs} s'\n{ONE_FAX}servers.fax.lan = 'lan2'\n\
              clients.office.lan = 'lan1'\nlans.lan.count = {lans}\n"
         );
-        let (failed_lan, mut faults, mut working) =
-            (2 + random.below(5), String::new(), Vec::new());
+        let failed_lan = 2 + random.below(5);
+        let mut faults = String::new();
+        let mut working = Vec::new();
         for index in 1..lans + random.below(4) {
             // The first bridges form a tree.
             let end = if index < lans { index } else { 1 + random.below(lans - 1) };
@@ -103,8 +105,8 @@ fn a_transfer_moves_to_the_detour_and_back() {
 fn clients_notice_a_crash_and_a_cut_after_the_same_time() {
     for policy in POLICIES {
         for part in ["a", "room", "link"] {
-            let (text, option) =
-                (format!("{SITE}{ONE_FAX}{}", fault(part, 10, 60)), format!("policy={policy}"));
+            let text = format!("{SITE}{ONE_FAX}{}", fault(part, 10, 60));
+            let option = format!("policy={policy}");
             let [early, late] = ["failover-time=2 min", "failover-time=5 min"]
                 .map(|time| run(&text, &[&option, time]));
             let expected = if policy == "ideal-pool" { 0.0 } else { 180.0 };

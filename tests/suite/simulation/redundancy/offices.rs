@@ -131,7 +131,8 @@ fn random_site(random: &mut ChaCha8Rng) -> String {
 
 #[test]
 fn availability_agrees_with_the_faxes_that_get_through() {
-    let (mut random, mut errors) = (ChaCha8Rng::seed_from_u64(3), Vec::new());
+    let mut random = ChaCha8Rng::seed_from_u64(3);
+    let mut errors = Vec::new();
     for _ in 0..quick_or_full(10, 400) {
         let text = random_site(&mut random);
         let results = run_with(&text, &["study.metrics=['within(1 h)']"], &mut ());

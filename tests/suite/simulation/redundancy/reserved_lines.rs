@@ -90,10 +90,8 @@ fn blocking_agrees_with_the_markov_chain_under_every_policy() {
              traffic = [{{ rate = '{outgoing_rate:.4} /min' }}, {{ from = 'remote', rate = '{:.4} /min', redials = 0 }}]",
             chain.incoming_rate
         );
-        let (simulated, exact) = (
-            1.0 - metric(&run_with(&text, &[], &mut ()), "calls.incoming.answered"),
-            chain.blocking(),
-        );
+        let simulated = 1.0 - metric(&run_with(&text, &[], &mut ()), "calls.incoming.answered");
+        let exact = chain.blocking();
         assert!((simulated - exact).abs() < 0.015, "{simulated} against {exact} for\n{text}");
         largest_gain = largest_gain.max(Chain { reserved: 0, ..chain }.blocking() - exact);
     }

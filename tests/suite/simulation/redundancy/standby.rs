@@ -79,7 +79,8 @@ fn standby_takes_its_primarys_place_behind_a_load_balancer() {
 fn standby_works_only_while_it_has_taken_over_under_every_policy() {
     for (seed, policy) in (0..).zip(POLICIES) {
         let mut stream = RandomStreams::new(seed, 0).stream("outage");
-        let (start, switchover) = (20 + stream.below(20), 1 + stream.below(10));
+        let start = 20 + stream.below(20);
+        let switchover = 1 + stream.below(10);
         let end = start + switchover + 20 + stream.below(20);
         let text = format!(
             "policy = '{policy}'\nlength = '12 h'\n[servers.a]\ndisk = '1 GiB'\n\

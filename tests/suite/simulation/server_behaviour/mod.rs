@@ -65,8 +65,8 @@ pub(crate) fn metric(results: &Results, name: &str) -> f64 {
 /// Asserts that `count` is within four standard deviations of its binomial mean.
 #[track_caller]
 fn assert_binomial(count: f64, trials: f64, probability: f64, context: &str) {
-    let (mean, deviation) =
-        (trials * probability, (trials * probability * (1.0 - probability)).sqrt());
+    let mean = trials * probability;
+    let deviation = (trials * probability * (1.0 - probability)).sqrt();
     assert!((count - mean).abs() < 4.0 * deviation, "{context}: {count}, expected {mean:.0}");
 }
 

@@ -28,7 +28,8 @@ fn each_cause_has_its_own_limit() {
             let ends = log.calls.iter().filter(|(call, _)| call.job.0 == job);
             let ends: Vec<_> = ends.map(|(call, _)| call.end).collect();
             let count = |end| ends.iter().filter(|&&it| it == end).count();
-            let (busy, unanswered) = (count(CallEnd::Busy), count(CallEnd::NoAnswer));
+            let busy = count(CallEnd::Busy);
+            let unanswered = count(CallEnd::NoAnswer);
             reasons.push(match ends.last() {
                 Some(CallEnd::Busy) if busy == 4 && unanswered < 2 => Some(FailureReason::Busy),
                 Some(CallEnd::NoAnswer) if unanswered == 2 && busy < 4 => {
@@ -148,7 +149,8 @@ fn loss_is_blamed_on_the_disks_in_whatever_order_a_domain_fails() {
     let site = "policy = 'hardened'\nlength = '2 h'\nsettings.hardened.copies = 2\n[lans.lan]\n\
         [servers.s]\ncount = 2\n[clients.pc]\nserver = 's1'\nread-after = '20 min'\n[facsimiles.far]\n\
         [documents.letter]\npages = ['itu1']\n[[traffic]]\nfrom = 'far'\nto = 'pc'\nat = '10 s'\n";
-    let (servers, disks) = ("'s1', 's2'", "'s1.disk', 's2.disk'");
+    let servers = "'s1', 's2'";
+    let disks = "'s1.disk', 's2.disk'";
     for (first, second) in [(servers, disks), (disks, servers)] {
         for repair in ["", "repair-after = '10 min'"] {
             let text = format!(

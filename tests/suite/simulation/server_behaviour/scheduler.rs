@@ -90,8 +90,11 @@ impl Workload {
     /// Returns the index of each call's fax with the time at which the call ends, sorted.
     fn expected_calls(&self) -> Vec<(usize, u64)> {
         let mut faxes = self.faxes.clone();
-        let (mut line_free_at, mut number_free_at) = (vec![0; self.lines], [0; NUMBERS]);
-        let (mut held_until, mut calls, mut now) = ([0; NUMBERS], Vec::new(), 0_u64);
+        let mut line_free_at = vec![0; self.lines];
+        let mut number_free_at = [0; NUMBERS];
+        let mut held_until = [0; NUMBERS];
+        let mut calls = Vec::new();
+        let mut now = 0_u64;
         let most_urgent = |faxes: &[Fax], is_eligible: &dyn Fn(&Fax) -> bool| {
             (0..faxes.len())
                 .filter(|&it| is_eligible(&faxes[it]))
@@ -114,7 +117,8 @@ impl Workload {
                 now = next;
                 continue;
             };
-            let (number, mut end) = (faxes[first].number, now + self.turnaround);
+            let number = faxes[first].number;
+            let mut end = now + self.turnaround;
             if number < FIRST_WORKING_NUMBER {
                 end += BUSY_CALL;
                 calls.push((first, end));

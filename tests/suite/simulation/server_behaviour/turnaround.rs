@@ -29,7 +29,8 @@ fn assert_within(actual: f64, expected: f64, tolerance: f64, context: &str) {
 fn blocking_follows_erlang_b_for_call_plus_turnaround() {
     let mut rng = ChaCha8Rng::seed_from_u64(1);
     for is_outbound in [true, false, true, false] {
-        let (lines, turnaround) = (rng.random_range(1..6_u32), rng.random_range(10..40_u32));
+        let lines = rng.random_range(1..6_u32);
+        let turnaround = rng.random_range(10..40_u32);
         let per_hour = f64::from(lines) * 50.0;
         let (key, route) = if is_outbound {
             ("turnaround-before-dial", "")
@@ -72,7 +73,8 @@ fn spare_lines_keep_a_full_trunk_busy() {
     let mut rng = ChaCha8Rng::seed_from_u64(2);
     for policy in POLICIES {
         for _ in 0..4 {
-            let (channels, turnaround) = (rng.random_range(1..6_u32), rng.random_range(5..50_u32));
+            let channels = rng.random_range(1..6_u32);
+            let turnaround = rng.random_range(5..50_u32);
             let text = format!(
                 "policy = '{policy}'\n{INSTANT_SERVER}lines = {}\nturnaround-before-dial = '{turnaround} s'\n\
                  [trunks.sip]\nchannels = {channels}\n{MANY_NUMBERS}[[traffic]]\nat = '0 s'\nbatch = {}",

@@ -97,8 +97,10 @@ impl fmt::Display for Comparison<'_> {
             let Pair { measured, predicted } = self.pair(|timeline| {
                 timeline.hang_ups[index].map_or_else(|| "-".to_owned(), |at| format!("{at:.1}"))
             });
-            let (job, way) = (index + 1, if fax.is_inbound { "in" } else { "out" });
-            let (number, at) = (&fax.number, fax.at);
+            let job = index + 1;
+            let way = if fax.is_inbound { "in" } else { "out" };
+            let number = &fax.number;
+            let at = fax.at;
             writeln!(f, "{job:3}  {way:3}  {number} {at:10.1} {measured:>10} {predicted:>10}")?;
         }
         for (side, timeline) in [("measured", &self.measured), ("predicted", &self.predicted)] {
@@ -108,7 +110,8 @@ impl fmt::Display for Comparison<'_> {
             }
             writeln!(f)?;
         }
-        let (finish, mean) = (self.time_to_finish().error(), self.mean_completion_time().error());
+        let finish = self.time_to_finish().error();
+        let mean = self.mean_completion_time().error();
         writeln!(f, "time to finish {finish:+.1} %, mean completion time {mean:+.1} %")
     }
 }

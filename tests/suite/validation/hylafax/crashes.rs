@@ -191,7 +191,8 @@ fn all_runs() -> impl Iterator<Item = CrashRun> {
 #[test]
 fn the_profile_reproduces_the_dials_pages_and_ends_around_each_crash() {
     for run in all_runs() {
-        let (measured, simulated) = (run.measured(), run.simulated(Preset::Profile, &[]));
+        let measured = run.measured();
+        let simulated = run.simulated(Preset::Profile, &[]);
         let name = run.folder.display();
         assert!(measured.agrees_with(&simulated), "{name}:\n{measured:?}\n{simulated:?}");
     }

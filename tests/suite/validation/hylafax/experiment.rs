@@ -106,12 +106,16 @@ impl Experiment {
     /// Reads the recording in `folder`. The exchange's events give the times of the calls, and the
     /// server's log says which faxes each call delivered.
     pub(super) fn measured(&self, folder: &Path) -> Timeline {
-        let (outbound, inbound) = (self.indices(false), self.indices(true));
-        let (events, log) = (read(&folder.join("events.tsv")), read(&folder.join("xferfaxlog")));
+        let outbound = self.indices(false);
+        let inbound = self.indices(true);
+        let events = read(&folder.join("events.tsv"));
+        let log = read(&folder.join("xferfaxlog"));
         let mut timeline = Timeline { dials: Vec::new(), hang_ups: vec![None; self.faxes.len()] };
         let mut lines = BTreeMap::<&str, Vec<Call>>::new();
         for row in rows(&events) {
-            let (at, line, number) = (row[0].parse().unwrap(), row[2], row[3]);
+            let at = row[0].parse().unwrap();
+            let line = row[2];
+            let number = row[3];
             match row[1] {
                 "dial" => {
                     timeline.dials.push((at, number.to_owned()));
@@ -132,7 +136,10 @@ impl Experiment {
         // The server gives each call an ID, so its nth ID on a line is the nth dial on that line.
         let mut call_ids = BTreeMap::<&str, Vec<&str>>::new();
         for row in rows(&log).filter(|row| row[1] == "SEND") {
-            let (call_id, line, job, error) = (row[2], row[3], row[4], row[13]);
+            let call_id = row[2];
+            let line = row[3];
+            let job = row[4];
+            let error = row[13];
             let line = line.trim_start_matches("ttyIAX");
             let ids = call_ids.entry(line).or_default();
             if ids.last() != Some(&call_id) {
@@ -161,7 +168,8 @@ impl Experiment {
         for event in trace.lines().filter(|event| event.contains(r#""ph":"X""#)) {
             let span: Json = serde_json::from_str(event.trim_end_matches(',')).unwrap();
             let seconds = |key: &str| span[key].as_f64().unwrap() / 1e6;
-            let (start, end) = (seconds("ts"), seconds("ts") + seconds("dur"));
+            let start = seconds("ts");
+            let end = seconds("ts") + seconds("dur");
             let job = span["name"].as_str().unwrap().trim_start_matches("job ");
             let index = job.parse::<usize>().unwrap() - 1;
             let fax = &self.faxes[index];

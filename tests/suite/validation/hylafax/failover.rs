@@ -166,7 +166,8 @@ impl fmt::Display for Failover {
             }
             writeln!(f)?;
         }
-        let (mean, resumption) = (self.mean_completion_time().error(), self.resumption_error());
+        let mean = self.mean_completion_time().error();
+        let resumption = self.resumption_error();
         writeln!(f, "mean completion time {mean:+.1} %, service resumes {resumption:+.1} s")
     }
 }
@@ -183,7 +184,8 @@ fn the_rig_kept_time_while_it_ran_the_pair() {
 fn the_validation_runs_of_a_crash_and_a_cut_link_meet_every_limit() {
     for name in [CRASH, CUT_LINK] {
         let run = PairRun::load(name);
-        let (now, before) = (run.compare(&[]), run.compare_as_predicted());
+        let now = run.compare(&[]);
+        let before = run.compare_as_predicted();
         assert!(before.agrees(), "{name} as predicted\n{before}");
         assert!(now.agrees(), "{name}\n{now}");
         // Shown with `--nocapture`.
@@ -196,7 +198,8 @@ fn the_validation_runs_of_a_crash_and_a_cut_link_meet_every_limit() {
 #[test]
 fn dead_modems_miss_the_mean_of_the_validation_runs_because_of_one_requeued_fax() {
     let run = PairRun::load(DEAD_MODEMS);
-    let (now, before) = (run.compare(&[]), run.compare_as_predicted());
+    let now = run.compare(&[]);
+    let before = run.compare_as_predicted();
     println!("{DEAD_MODEMS}\n{now}");
     let seen = before.mean_completion_time().error();
     assert!(seen < -MAX_MEAN_ERROR_PERCENT, "{before}");
@@ -304,7 +307,8 @@ mod before_release {
         for name in VALIDATION {
             let run = PairRun::load(name);
             let failover = run.compare_as_predicted();
-            let (count, mean) = (failover.during_outage().count(), failover.mean_completion_time());
+            let count = failover.during_outage().count();
+            let mean = failover.mean_completion_time();
             let address_moves_at = deliveries::time_of_last(&run.events, "takes-address", "backup");
             let cells = [
                 link(&run.folder),

@@ -105,7 +105,8 @@ fn every_calibration_run_fails_with_the_equipment_of_1993() {
 #[test]
 fn errors_in_the_validation_runs_do_not_grow() {
     let errors = |comparison: &Comparison<'_>| {
-        let (finish, mean) = (comparison.time_to_finish(), comparison.mean_completion_time());
+        let finish = comparison.time_to_finish();
+        let mean = comparison.mean_completion_time();
         [finish.error(), mean.error(), comparison.fax_by_fax_error()]
     };
     let miscounts = |comparison: &Comparison<'_>| {
@@ -115,7 +116,8 @@ fn errors_in_the_validation_runs_do_not_grow() {
     };
     for name in VALIDATION {
         let run = RecordedRun::load("validation", name);
-        let (now, before) = (run.compare(Preset::Profile), run.compare_as_predicted());
+        let now = run.compare(Preset::Profile);
+        let before = run.compare_as_predicted();
         for (error, seen) in errors(&now).into_iter().zip(errors(&before)) {
             assert!(error.abs() <= seen.abs() + 2.0, "{error:+.1} %, was {seen:+.1} %: {now}");
         }

@@ -57,7 +57,9 @@ pub(super) fn draw(panels: &[Panel]) -> String {
 fn draw_panel(svg: &mut String, panel: &Panel, axis_end: usize) {
     let scale = |seconds: f64| SIDE * seconds / axis_end as f64;
     for tick in (0..=axis_end).step_by(TICK_SECONDS) {
-        let (x, y, minutes) = (scale(tick as f64), SIDE - scale(tick as f64), tick / 60);
+        let x = scale(tick as f64);
+        let y = SIDE - scale(tick as f64);
+        let minutes = tick / 60;
         let _ = writeln!(
             svg,
             r#"<path class="grid" d="M{x:.1} 0V{SIDE}M0 {y:.1}H{SIDE}"/>
@@ -65,7 +67,8 @@ fn draw_panel(svg: &mut String, panel: &Panel, axis_end: usize) {
 <text class="end" x="-7" y="{y:.1}" dy="4">{minutes}</text>"#
         );
     }
-    let (title, middle) = (panel.title, SIDE / 2.0);
+    let title = panel.title;
+    let middle = SIDE / 2.0;
     let _ = writeln!(
         svg,
         r#"<text class="title" y="-12">{title}</text>
@@ -75,7 +78,8 @@ fn draw_panel(svg: &mut String, panel: &Panel, axis_end: usize) {
     );
     for (class, times) in panel.series() {
         for time in times {
-            let (x, y) = (scale(time.measured), SIDE - scale(time.predicted));
+            let x = scale(time.measured);
+            let y = SIDE - scale(time.predicted);
             let _ = writeln!(svg, r#"<circle class="{class}" cx="{x:.1}" cy="{y:.1}" r="3"/>"#);
         }
     }

@@ -42,8 +42,10 @@ fn measured(cell: &Row) -> CellResult {
 /// Simulates one call for each of many faxes, inbound ones if `traffic` says so.
 fn simulated(cell: &Row, traffic: &str) -> CellResult {
     let field = |column: &str| cell[column].as_str();
-    let (path, loss, pages, bytes) =
-        (field("path"), field("loss"), field("pages"), field("page_bytes"));
+    let path = field("path");
+    let loss = field("loss");
+    let pages = field("pages");
+    let bytes = field("page_bytes");
     let path_key = match path {
         "t38" => format!("redundancy = {}", field("redundancy")),
         _ => format!("concealment = '{}'", field("concealment")),
@@ -99,7 +101,8 @@ impl Errors {
 fn errors(traffic: &str) -> [Errors; 3] {
     let [mut failed, mut duration, mut damaged] = <[Errors; 3]>::default();
     for cell in validation_cells() {
-        let (measured, simulated) = (measured(&cell), simulated(&cell, traffic));
+        let measured = measured(&cell);
+        let simulated = simulated(&cell, traffic);
         assert!((0.1..=0.9).contains(&measured.failed_share), "{cell:?}");
         failed.0.push(100.0 * (simulated.failed_share - measured.failed_share).abs());
         duration.0.push(100.0 * (simulated.mean_seconds / measured.mean_seconds - 1.0).abs());
@@ -134,7 +137,9 @@ mod before_release {
     fn published_errors_of_the_loss_model() {
         let [failed, duration, damaged] = errors("");
         let row = |name: &str, errors: &Errors, unit: &str| {
-            let (cells, mean, worst) = (errors.0.len(), errors.mean(), errors.worst());
+            let cells = errors.0.len();
+            let mean = errors.mean();
+            let worst = errors.worst();
             format!("| {name} | {cells} | {mean:.1} {unit} | {worst:.0} {unit} |\n")
         };
         let table = [

@@ -37,8 +37,8 @@ fn peer_that_answers_only_probes_is_not_asked_for_a_line() {
 #[test]
 fn blocked_probe_is_retried_when_line_becomes_idle() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let (silence_timeout, line_idle) =
-        (Input::Elapsed(Timer::Silence(PEER_1)), Input::Usable(Part::Line));
+    let silence_timeout = Input::Elapsed(Timer::Silence(PEER_1));
+    let line_idle = Input::Usable(Part::Line);
     let probe_ended = |end| Input::PeerCalled { peer: PEER_1, end };
     node.step(silence_timeout);
     node.step(probe_ended(CallEnd::Complete));

@@ -180,15 +180,15 @@ fn printed_options_reproduce_each_remedy() {
         (&single_server, "fax,fax.disk"),
         (&bridged, "link,a"),
     ] {
-        let (dir, options) = (
-            TestDir::new(scenario),
-            "--set|design.policies=['hardened']|--json|--replications|2|--for|20 min|--part",
-        );
+        let dir = TestDir::new(scenario);
+        let options =
+            "--set|design.policies=['hardened']|--json|--replications|2|--for|20 min|--part";
         let findings = failover(&dir, &format!("{options}|{parts}|--set|load=2")).json();
         for failure in failures(&findings) {
             for remedy in failure["remedies"].as_array().unwrap() {
                 let set: Vec<_> = texts(&remedy["set"]).collect();
-                let (part, set) = (failure["part"].as_str().unwrap(), set.join("|--set|"));
+                let part = failure["part"].as_str().unwrap();
+                let set = set.join("|--set|");
                 let applied =
                     failover(&dir, &format!("{options}|{part}|--set|load=2|--set|{set}")).json();
                 for field in ["undelivered", "late", "lost", "peak_backlog", "single_point"] {
@@ -245,7 +245,8 @@ fn backlog_clears_at_the_spare_capacity_or_is_said_not_to() {
     let findings = failover(&dir, &format!("{options}|--json")).json();
     let trunk = failure(&findings, "sip");
     // The lines send 120 faxes an hour, and 90 arrive.
-    let (peak, hours) = (number(&trunk["peak_backlog"]), number(&trunk["recovery_s"]) / 3_600.0);
+    let peak = number(&trunk["peak_backlog"]);
+    let hours = number(&trunk["recovery_s"]) / 3_600.0;
     assert!((75.0..100.0).contains(&peak) && (hours - peak / 30.0).abs() < 0.5, "{trunk}");
     let options = format!("{options}|--set|length=150 min");
     let findings = failover(&dir, &format!("{options}|--json")).json();
@@ -441,8 +442,8 @@ fn summary_warns_of_harm_that_the_targets_do_not_measure() {
 
 #[test]
 fn policies_are_analysed_as_they_would_be_alone() {
-    let (dir, options) =
-        (TestDir::new(THREE_SERVERS).with_details(), "--replications|2|--for|10 min");
+    let dir = TestDir::new(THREE_SERVERS).with_details();
+    let options = "--replications|2|--for|10 min";
     let both = format!("{options}|--policy|conventional,shared-queue");
     let findings = failover(&dir, &format!("{both}|--json")).json();
     let alone = failover(&dir, &format!("{options}|--json|--set|policy=shared-queue")).json();

@@ -39,7 +39,8 @@ fn read_page(dir: &TestDir) -> String {
 /// Returns the text of a page outside its diagrams and its folded parts.
 #[cfg(unix)]
 fn open_text(page: &str) -> String {
-    let (mut text, mut hidden) = (String::new(), 0);
+    let mut text = String::new();
+    let mut hidden = 0;
     for (tag, content) in page.split('<').filter_map(|piece| piece.split_once('>')) {
         match tag.split(' ').next().unwrap() {
             "svg" | "style" | "script" | "title" | "details" | "/summary" => hidden += 1,

@@ -39,7 +39,8 @@ fn feasible_site(random: &mut ChaCha8Rng) -> String {
     let names: Vec<_> =
         (0..random.random_range(1..=4)).map(|number| format!("s{number}")).collect();
     let active = &names[..names.len() - usize::from(names.len() > 1 && random.random_bool(0.3))];
-    let (has_trunks, has_number) = (random.random_bool(0.7), random.random_bool(0.6));
+    let has_trunks = random.random_bool(0.7);
+    let has_number = random.random_bool(0.6);
     for (index, room) in rooms.iter().enumerate() {
         let mut parts: Vec<_> = names.iter().skip(index).step_by(rooms.len()).cloned().collect();
         for name in &parts {
@@ -72,7 +73,8 @@ fn feasible_site(random: &mut ChaCha8Rng) -> String {
     }
     if has_number {
         let routing = ["ordered", "round-robin", "weighted"].choose(random).unwrap();
-        let (delay, overflow) = ([0, 10, 120].choose(random).unwrap(), random.random_bool(0.7));
+        let delay = [0, 10, 120].choose(random).unwrap();
+        let overflow = random.random_bool(0.7);
         let _ = writeln!(
             text,
             "load-balancers.main = {{ servers = {active:?}, routing = '{routing}', health-check-delay = '{delay} s', overflow = {overflow} }}"
@@ -197,7 +199,8 @@ mod experiments {
             ));
             let (proposal, _) = propose(&dir, "");
             assert_eq!(proposal["verdict"], "met");
-            let (proposed, mut rivals) = (proposal["cost"].as_f64().unwrap(), 0);
+            let proposed = proposal["cost"].as_f64().unwrap();
+            let mut rivals = 0;
             for servers in 2..=4 {
                 let budget =
                     (proposed / 1.1).min(proposed - f64::from(servers * line + trunks * channel));
@@ -238,7 +241,8 @@ mod experiments {
     #[test]
     #[ignore = "takes minutes"]
     fn whole_days_of_several_offices_get_a_design_in_listed_sizes() {
-        let (mut feasible, mut passed) = (0, 0);
+        let mut feasible = 0;
+        let mut passed = 0;
         for seed in experiment_seeds(2_001..2_200) {
             let mut site = GeneratedSite::new(seed);
             let redundant = TestDir::new(&site.redundant_design(LINES[3], CHANNELS[2]));

@@ -51,17 +51,16 @@ fn is_near_limit(failure: &Value) -> bool {
 #[test]
 #[ignore = "simulates whole searches"]
 fn copied_verdicts_agree_with_runs_of_each_part_with_new_seeds() {
-    let (sites, mut copies) = (quick_or_full(1, 20), 0);
+    let sites = quick_or_full(1, 20);
+    let mut copies = 0;
     for seed in 0..sites {
         let text = locations(&mut ChaCha8Rng::seed_from_u64(seed));
         let dir = TestDir::new(&text);
         let findings = dir.faxsim("failover office.toml --json").json();
         let rows = findings["failures"].as_array().unwrap();
         for row in rows.iter().filter(|row| row["copied_from"].is_string()) {
-            let (part, source) = (
-                row["part"].as_str().unwrap(),
-                rows.iter().find(|other| other["part"] == row["copied_from"]),
-            );
+            let part = row["part"].as_str().unwrap();
+            let source = rows.iter().find(|other| other["part"] == row["copied_from"]);
             assert_eq!(source.unwrap()["targets"], row["targets"]);
             assert!(row["replay"].as_str().unwrap().contains(&format!("part='{part}'")));
             // A part that is named is always simulated, and the name of a source selects its random numbers.

@@ -143,7 +143,8 @@ fn urgent_faxes_overtake_a_batch_before_any_line_is_bought() {
 #[test]
 #[ignore = "simulates whole searches"]
 fn advice_of_plan_to_keep_lines_for_callers_works() {
-    let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
+    let dir = TestDir::new(MAILING);
+    let command = "plan office.toml --replications 20";
     let text = dir.faxsim(command).stdout;
     let plan = dir.faxsim(&format!("{command} --json {}", advised_options(&text))).json();
     assert_eq!(plan["situations"][0]["verdict"], "met");
@@ -283,7 +284,8 @@ fn no_lines_are_bought_to_outrun_an_outage() {
     // A server that fails during the first calls holds the whole batch, however many lines it has.
     let command = "failover office.toml --part fax1 --replications 10 --propose";
     let output = dir.faxsim(&format!("{command} own.toml"));
-    let (text, early) = (output.stdout, output.stderr);
+    let text = output.stdout;
+    let early = output.stderr;
     assert!(early.contains("(prices)") && early.contains("shared-queue"), "{early}");
     assert!(!text.contains("Raise the lines") && text.contains("shared-queue"), "{text}");
     dir.faxsim(&format!("{command} queue.toml --set design.policies=['shared-queue']"));
@@ -411,7 +413,8 @@ fn advised_options(text: &str) -> &str {
 fn advised_options_are_a_design_that_passes() {
     for seed in 0..quick_or_full(1, 8) {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
-        let (lines, batch) = (random.random_range(3..=5), random.random_range(130..=200));
+        let lines = random.random_range(3..=5);
+        let batch = random.random_range(130..=200);
         let site = MAILING.replace("lines = 24", &format!("lines = {lines}"));
         let dir = TestDir::new(&site.replace("batch = 100", &format!("batch = {batch}")));
         for choices in ["", "--choose fax.lines=1..14"] {
@@ -555,7 +558,8 @@ mod before_release {
         assert_eq!(dir.faxsim("failover better.toml").code, 0);
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
         let body = page.split_once("<body").unwrap().1.split_once("<details").unwrap().0;
-        let (mut words, mut skipped_depth) = (0, 0);
+        let mut words = 0;
+        let mut skipped_depth = 0;
         for (tag, text) in body.split('<').filter_map(|element| element.split_once('>')) {
             match tag.split(' ').next() {
                 Some("svg" | "details") => skipped_depth += 1,

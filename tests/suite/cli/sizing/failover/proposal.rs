@@ -154,8 +154,8 @@ fn page_gives_one_number_of_lines() {
 #[test]
 #[ignore = "simulates whole searches"]
 fn policy_changes_only_if_it_is_listed() {
-    let (dir, options) =
-        (fixture("dead-disk-overflow"), "--part fax1.disk --target lost<0.1 --replications 20");
+    let dir = fixture("dead-disk-overflow");
+    let options = "--part fax1.disk --target lost<0.1 --replications 20";
     let (proposal, file) = propose(&dir, options);
     assert_eq!(
         (&file["policy"], &file["assume-redundant"]),
@@ -322,7 +322,8 @@ fn paths_resolve_from_the_new_folder() {
 
 #[test]
 fn only_an_unedited_proposal_is_replaced() {
-    let (dir, command) = (one_server(""), "failover office.toml --part fax --replications 2");
+    let dir = one_server("");
+    let command = "failover office.toml --part fax --replications 2";
     for (option, file) in
         [("--propose better.toml", "better.toml"), ("--report page", "page/proposed.toml")]
     {
@@ -349,7 +350,8 @@ fn only_an_unedited_proposal_is_replaced() {
 #[cfg(unix)]
 #[ignore = "simulates whole searches"]
 fn interrupted_search_is_unconfirmed_and_resumes() {
-    let (dir, runs) = (fixture("idle-standby"), quick_or_full("--replications 10", ""));
+    let dir = fixture("idle-standby");
+    let runs = quick_or_full("--replications 10", "");
     let command =
         format!("failover office.toml --part primary,pri {runs} --jobs 1 --json --report");
     let log_length = |folder: &str| {

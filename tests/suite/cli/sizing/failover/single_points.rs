@@ -41,9 +41,11 @@ impl Network {
     fn generate(seed: u64) -> Self {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let mut below = |count: usize| random.random_range(0..count);
-        let (lans, servers) = (1 + below(3), 1 + below(3));
+        let lans = 1 + below(3);
+        let servers = 1 + below(3);
         let some_servers = |below: &mut dyn FnMut(usize) -> usize| {
-            let (first, count) = (below(servers), 1 + below(servers));
+            let first = below(servers);
+            let count = 1 + below(servers);
             (first..first + count).map(|it| it % servers).collect::<Vec<_>>()
         };
         Self {
@@ -132,7 +134,8 @@ impl Network {
             has_unit(server)
                 && (trunks.is_empty() || trunks.iter().any(|it| down != format!("t{it}")))
         };
-        let (is_pool, shares_load) = (self.policy == "ideal-pool", self.policy != "conventional");
+        let is_pool = self.policy == "ideal-pool";
+        let shares_load = self.policy != "conventional";
         let sends = |client: &Client| {
             let may_switch = if is_up(client.server)
                 && self.are_connected(client.lan, self.server_lans[client.server], down)
@@ -182,7 +185,8 @@ impl Observer for Throughput {
 
 #[test]
 fn single_points_agree_with_reachability_and_with_busy_runs() {
-    let (mut counts, mut disagreements) = ([0; 2], Vec::new());
+    let mut counts = [0; 2];
+    let mut disagreements = Vec::new();
     let networks = quick_or_full(15, 60);
     for seed in 0..networks {
         let network = Network::generate(seed);

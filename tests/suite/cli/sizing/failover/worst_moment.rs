@@ -117,8 +117,8 @@ fn measure(
     ];
     let mut scenario =
         scenario::parse("site.toml", &site.text, &Overrides { seed: None, set }).unwrap().scenario;
-    let (mut tallies, weight) =
-        (vec![Tally::default(); site.promises.len()], 1.0 / (seeds.end - seeds.start) as f64);
+    let mut tallies = vec![Tally::default(); site.promises.len()];
+    let weight = 1.0 / (seeds.end - seeds.start) as f64;
     for seed in seeds {
         let mut log = RunLog::default();
         scenario.seed = seed;
@@ -147,7 +147,8 @@ fn refutation(site: &GeneratedSite, part: &str, reported: u64) -> Option<String>
     for due in site.sources.iter().flat_map(|source| &source.batch_times) {
         starts.extend(MINUTES_AFTER_BATCH.map(|minutes| due + 60 * minutes));
     }
-    let (flawless, mut at_reported) = (vec![Tally::default(); site.promises.len()], None);
+    let flawless = vec![Tally::default(); site.promises.len()];
+    let mut at_reported = None;
     for start in starts {
         if broken_promise(site, &measure(site, part, start, SWEEP_SEEDS), &flawless).is_none() {
             continue;
@@ -170,11 +171,12 @@ pub(super) fn check_site(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>
     let findings = TestDir::new(&site.text)
         .faxsim(&format!("failover office.toml --json --jobs 1 {NO_REMEDIES}"))
         .json();
-    let (mut met, mut refutations) = (0, Vec::new());
+    let mut met = 0;
+    let mut refutations = Vec::new();
     for row in findings["failures"].as_array().unwrap().iter().filter(|row| row["verdict"] == "met")
     {
-        let (part, reported) =
-            (row["part"].as_str().unwrap(), row["outage_s"][0].as_f64().unwrap() as u64);
+        let part = row["part"].as_str().unwrap();
+        let reported = row["outage_s"][0].as_f64().unwrap() as u64;
         refutations.extend(
             refutation(site, part, reported)
                 .map(|reason| format!("site {seed}: {reason}\n{}", site.text)),
@@ -384,7 +386,8 @@ type SiteCheck = fn(&GeneratedSite, u64) -> (usize, Vec<String>);
 
 fn check_sites(generate: fn(u64) -> GeneratedSite, check_site: SiteCheck, count: u64) {
     let first = experiment_seeds(FIRST_SITE..FIRST_SITE + count).start;
-    let (mut met, mut refutations) = (0, Vec::new());
+    let mut met = 0;
+    let mut refutations = Vec::new();
     let check = |seed| check_site(&generate(seed), seed);
     thread::scope(|scope| {
         let check_half = |half: u64| {

@@ -75,8 +75,8 @@ fn downtime_of_independent_parts_is_the_product_form() {
         let count = 2 + random.below(3);
         let mut text = site("failover = true", count, FEW_CALLS);
         let mut add = |part: &str| {
-            let (up, down) =
-                (f64::from(100 + random.below(90_000)), f64::from(1 + random.below(20)));
+            let up = f64::from(100 + random.below(90_000));
+            let down = f64::from(1 + random.below(20));
             text += &random_fault(part, up, down);
             up / (up + down)
         };
@@ -102,7 +102,8 @@ fn downtime_with_few_crews_is_that_of_the_machine_repair_model() {
         let header = format!("failover = true\nrepair-crews = {crews}");
         let year =
             year_of(&(site(&header, count, FEW_CALLS) + &random_fault("fax", 8.0 / odds, 8.0)));
-        let (mut weight, mut total) = (1.0, 1.0);
+        let mut weight = 1.0;
+        let mut total = 1.0;
         for down in 1..=count {
             weight *= odds * f64::from(count - down + 1) / f64::from(down.min(crews));
             total += weight;
@@ -173,7 +174,8 @@ fn redundant_site(seed: u64) -> String {
         minutes(),
     );
     for part in ["a", "b", "c", "spare", "backup", "rack"] {
-        let (up, down) = (f64::from(100 + random.below(200)), f64::from(1 + random.below(8)));
+        let up = f64::from(100 + random.below(200));
+        let down = f64::from(1 + random.below(8));
         text += &random_fault(part, up, down);
     }
     text
@@ -184,7 +186,8 @@ fn redundant_site(seed: u64) -> String {
 fn takeovers_agree_with_plain_long_runs() {
     for seed in 0..quick_or_full(1, 4) {
         let text = redundant_site(seed);
-        let (year, dir) = (year_of(&text), TestDir::new(&text));
+        let year = year_of(&text);
+        let dir = TestDir::new(&text);
         let runs = (1..=20).map(|run| {
             let command =
                 format!("run office.toml --seed {run} --set length=3650d --causes none --json");

@@ -41,7 +41,8 @@ fn generate_site(seed: u64) -> (String, String) {
          documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n"
     );
     for (direction, hour) in [("to", 1 + random.below(2)), ("from", 1 + random.below(5))] {
-        let (rate, variation) = (30 + random.below(60), pick(random, &["0", "0", "0.2"]));
+        let rate = 30 + random.below(60);
+        let variation = pick(random, &["0", "0", "0.2"]);
         let _ = write!(
             site,
             "[[traffic]]\n{direction} = 'remote'\nday-variation = {variation}\nstages = [\
@@ -118,7 +119,8 @@ fn assert_what_if_page_agrees(site: &str, targets: &[&str]) -> [u64; 2] {
     let mut plan = run(&TestDir::new(site), "plan", &options).json();
     // The page shows the outage without the baseline.
     plan["situations"].as_array_mut().unwrap().retain(|situation| situation["kind"] == "outage");
-    let (planned, shown) = (needed_lines(&plan), needed_on_what_if_page(site, targets));
+    let planned = needed_lines(&plan);
+    let shown = needed_on_what_if_page(site, targets);
     assert!(planned[0] <= shown[1] && shown[0] <= planned[1], "{planned:?}, {shown:?}\n{site}");
     shown
 }
@@ -210,8 +212,8 @@ fn length_of_the_run_does_not_decide_the_verdict() {
 
 /// Returns a site whose traffic repeats daily.
 fn generate_daily_site(random: &mut RandomStream) -> String {
-    let (policy, lines) =
-        (pick(random, &["conventional", "hardened", "patent"]), 3 + random.below(6));
+    let policy = pick(random, &["conventional", "hardened", "patent"]);
+    let lines = 3 + random.below(6);
     let mut site = format!(
         "policy = '{policy}'\nfailover = true\nstart = 'Mon 00:00'\nfacsimiles.remote.lines = 100\n\
          servers.fax = {{ count = 2, lines = {lines}, disk = '1 GiB' }}\n\
@@ -222,7 +224,8 @@ fn generate_daily_site(random: &mut RandomStream) -> String {
     );
     site += pick(random, &["", &standby, "trunks.sip.channels = 10\n"]);
     for direction in ["to", "from"] {
-        let (rate, hour) = (20 + random.below(50), 7 + random.below(12));
+        let rate = 20 + random.below(50);
+        let hour = 7 + random.below(12);
         let _ = write!(
             site,
             "[[traffic]]\n{direction} = 'remote'\nevery = 'day'\nstages = [{{ at = '06:00', rate = '6 /h' }}, \
@@ -258,7 +261,8 @@ fn assert_longer_runs_agree(seeds: std::ops::Range<u64>, lengths: &[&str]) -> [u
     let mut counts = [0; 2];
     for seed in seeds {
         let random = &mut RandomStreams::new(seed, 0).stream("daily site");
-        let (site, duration) = (generate_daily_site(random), pick(random, &["", "1 h", "5 h"]));
+        let site = generate_daily_site(random);
+        let duration = pick(random, &["", "1 h", "5 h"]);
         let dir = TestDir::new(&site);
         let by_length: Vec<_> =
             lengths.iter().map(|length| outage_verdicts(&dir, duration, length)).collect();

@@ -194,7 +194,8 @@ fn larger_trunks_keep_their_size_unless_all_need_more() {
         );
         six_callers(&parts, &["one"])
     };
-    let (dir, outage) = (with_primary(8), ["provider down at 00:10"]);
+    let dir = with_primary(8);
+    let outage = ["provider down at 00:10"];
     let text = plan(&dir, &outage, "--replications 20").expect_success();
     assert_contains(&text, "\n`--set trunks.backup.channels=6`");
     let output = plan(&with_primary(4), &outage, "--replications 20 --json").json();
@@ -227,7 +228,8 @@ fn cheapest_design_survives_the_loss_of_a_server() {
 
 #[test]
 fn designs_are_reported_as_text_and_as_a_page() {
-    let (dir, outage) = (server_group(), ["server down at 00:10"]);
+    let dir = server_group();
+    let outage = ["server down at 00:10"];
     let choose = "--choose fax.count=2..5 --choose fax.lines=1..8";
     let minimal = plan(&dir, &outage, choose).expect_success();
     assert_contains(
@@ -249,7 +251,8 @@ fn designs_are_reported_as_text_and_as_a_page() {
 
 #[test]
 fn exit_code_tells_whether_a_design_was_found() {
-    let (dir, outage) = (server_group(), ["server down at 00:10"]);
+    let dir = server_group();
+    let outage = ["server down at 00:10"];
     let choose = "--choose fax.count=2..3 --choose fax.lines=1..8";
     let missed =
         plan(&dir, &outage, &format!("{choose} --set failover=false --set office.number=fax1"));

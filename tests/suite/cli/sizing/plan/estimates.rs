@@ -37,9 +37,11 @@ fn erlang_b(lines: u32, erlangs: f64) -> f64 {
 fn generate_site(seed: u64) -> Site {
     let random = &mut RandomStreams::new(seed, 0).stream("site");
     let daily_calls = (20.0 * libm::pow(250.0, random.unit_open())).round();
-    let (hourly_calls, minutes) = (daily_calls / 24.0, 1 + random.below(6));
+    let hourly_calls = daily_calls / 24.0;
+    let minutes = 1 + random.below(6);
     let percent = [1, 1, 2, 5][random.below(4) as usize];
-    let (limit, erlangs) = (f64::from(percent) / 100.0, hourly_calls * f64::from(minutes) / 60.0);
+    let limit = f64::from(percent) / 100.0;
+    let erlangs = hourly_calls * f64::from(minutes) / 60.0;
     let ceiling = limit * 0.5 * libm::pow(12.0, random.unit_open());
     let lines = (1..100).find(|&lines| erlang_b(lines, erlangs) < ceiling).unwrap();
     let runs = (8_000.0 / hourly_calls / MEASURED_HOURS).ceil().max(20.0);
@@ -78,7 +80,8 @@ fn judged(result: &Value, calls_per_run: f64) -> Answer {
 
 /// Returns the answer of each of `COMMANDS`. Calls are not affected by a failure of the LAN.
 fn ask(site: &Site) -> [Answer; 4] {
-    let (dir, Site { lines, runs, .. }) = (TestDir::new(&site.text), site);
+    let dir = TestDir::new(&site.text);
+    let Site { lines, runs, .. } = site;
     let calls_per_run = site.hourly_calls * MEASURED_HOURS;
     let expected_calls = runs * calls_per_run;
     let compare = "compare office.toml --policy conventional --metric calls.busy --json";
@@ -104,7 +107,8 @@ fn ask(site: &Site) -> [Answer; 4] {
 }
 
 fn check_verdict(site: &Site, command: &str, answer: &Answer) {
-    let (ratio, context) = (site.blocking / site.limit, format!("{command}: {answer:?}\n{site:?}"));
+    let ratio = site.blocking / site.limit;
+    let context = format!("{command}: {answer:?}\n{site:?}");
     if (ratio - 1.0).abs() > 0.2 {
         assert_ne!(answer.is_met, Some(ratio > 1.0), "{context}");
     }

@@ -14,7 +14,8 @@ fn required(fax_erlangs: f64, width: u32, voice_erlangs: f64) -> u32 {
         (1..=calls).map(|call| erlangs / f64::from(call)).product()
     }
     for channels in 1..200 {
-        let (mut blocked, mut total) = (0.0, 0.0);
+        let mut blocked = 0.0;
+        let mut total = 0.0;
         for faxes in 0..=channels / width {
             for voice in 0..=channels - faxes * width {
                 let state = weight(fax_erlangs, faxes) * weight(voice_erlangs, voice);

@@ -36,8 +36,8 @@ fn shared_number_is_tried_before_lines_are_bought() {
     dir.faxsim("new my.toml --servers 2 --lines 8 --faxes 1400/day --received 600/day");
     fs::rename(dir.path("my.toml"), dir.path("office.toml")).unwrap();
     let json = plan(&dir, "--out answer");
-    let (design, alone) =
-        (&json["design"], json["situations"][0]["needed"]["enough"].as_u64().unwrap());
+    let design = &json["design"];
+    let alone = json["situations"][0]["needed"]["enough"].as_u64().unwrap();
     assert!(alone >= 9 && (14..=16).contains(&design["lines"].as_u64().unwrap()), "{json:#}");
 
     let proposed = dir.faxsim("plan answer/proposed.toml --json").json();

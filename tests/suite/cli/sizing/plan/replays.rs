@@ -59,7 +59,8 @@ fn headroom_of_a_fixed_page_count_is_what_plain_runs_find() {
 
 #[test]
 fn generated_replay_uses_the_clients_and_fax_machines_that_it_declares() {
-    let (dir, mut log) = (TestDir::new(""), "start,direction,duration,pages\n".to_owned());
+    let dir = TestDir::new("");
+    let mut log = "start,direction,duration,pages\n".to_owned();
     for minute in 10..30 {
         let direction = ["inbound", "outbound"][minute % 2];
         writeln!(log, "2026-03-02 09:{minute}:05,{direction},40,1").unwrap();

@@ -39,11 +39,12 @@ fn metrics_of_each_source_agree_with_a_recount_of_its_faxes() {
             format!("faults=[{{part='fax0-0',at='{}min',repair-after='1h'}}]", 250 + 17 * seed);
         dir.faxsim(&format!("run office.toml --report out --set length=30h --set {fault}"))
             .expect_success();
-        let (faxes, metrics) =
-            (read_csv(&dir, "out/data/faxes.csv"), read_csv(&dir, "out/data/metrics.csv"));
+        let faxes = read_csv(&dir, "out/data/faxes.csv");
+        let metrics = read_csv(&dir, "out/data/metrics.csv");
         for source in (0..site.sources.len()).map(|index| format!("source{index}")) {
-            let (mut counts, mut delivery_times, mut on_time) =
-                (BTreeMap::<&str, f64>::new(), Vec::new(), 0.0);
+            let mut counts = BTreeMap::<&str, f64>::new();
+            let mut delivery_times = Vec::new();
+            let mut on_time = 0.0;
             for fax in faxes.iter().filter(|fax| fax["source"] == source) {
                 let time = |column: &str| fax[column].parse::<f64>().ok();
                 let is_unfinished = ["unread", "in_progress"].contains(&&*fax["outcome"]);

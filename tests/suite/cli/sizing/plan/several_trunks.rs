@@ -35,7 +35,8 @@ fn backlog_of_an_outage_does_not_depend_on_spare_channels() {
         let command = "failover office.toml --part lan --for 30min --replications 2 --json";
         dir.faxsim(&format!("{command} {options}")).json()["failures"][0]["late"].as_f64().unwrap()
     };
-    let (with_46_channels, with_40_channels) = (late(""), late("--set pri2.channels=17"));
+    let with_46_channels = late("");
+    let with_40_channels = late("--set pri2.channels=17");
     assert!(with_40_channels > 50.0 && (with_46_channels - with_40_channels).abs() < 1.0);
 }
 

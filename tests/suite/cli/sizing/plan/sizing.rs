@@ -353,7 +353,8 @@ fn overlapping_calls(calls: u32, channels: u32) -> TestDir {
 #[test]
 fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
     let mut rng = ChaCha8Rng::seed_from_u64(1);
-    let (mut exact_answers, mut upper_bounds) = (0, 0);
+    let mut exact_answers = 0;
+    let mut upper_bounds = 0;
     let cases = quick_or_full(12, 40);
     // An exact answer is the rarer kind, so there are cases until both kinds have an eighth of the usual number.
     for case in 0.. {
@@ -361,7 +362,8 @@ fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
             break;
         }
         let [need, current, first] = [(); 3].map(|()| rng.random_range(1..=6_u32));
-        let (step, steps) = (rng.random_range(1..=2_u32), rng.random_range(0..=4_u32));
+        let step = rng.random_range(1..=2_u32);
+        let steps = rng.random_range(0..=4_u32);
         let last = first + step * steps;
         let values: Vec<_> = (0..=steps).map(|it| first + step * it).collect();
         let command = format!(

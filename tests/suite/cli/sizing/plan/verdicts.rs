@@ -117,7 +117,8 @@ fn short_run_counts_the_faxes_of_an_outage_like_a_long_one() {
     let dir = fixture("short-run");
     let random = &mut RandomStreams::new(1, 0).stream("outage");
     for _ in 0..quick_or_full(1, 4) {
-        let (at, minutes) = (format!("06:{:02}", random.below(60)), 10 + random.below(50));
+        let at = format!("06:{:02}", random.below(60));
+        let minutes = 10 + random.below(50);
         let policy = ["conventional", "patent", "hardened"][random.below(3) as usize];
         let [short, long] = ["8 h", "20 h"].map(|length| {
             let common = format!(

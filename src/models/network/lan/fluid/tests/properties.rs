@@ -153,8 +153,8 @@ proptest! {
 
     #[test]
     fn extra_state_updates_do_not_change_results(history in history(true)) {
-        let (normal, updated_often) =
-            (run_history(&history, ExtraUpdates::Never).harness, run_history(&history, ExtraUpdates::BetweenSteps).harness);
+        let normal = run_history(&history, ExtraUpdates::Never).harness;
+        let updated_often = run_history(&history, ExtraUpdates::BetweenSteps).harness;
         prop_assert_eq!(normal.driver.arrivals, updated_often.driver.arrivals);
         prop_assert_eq!(normal.driver.congestion_changes, updated_often.driver.congestion_changes);
     }
