@@ -149,7 +149,9 @@ impl FaxSpooler {
     /// reports the outcome, call [`let_go`](FaxSpooler::let_go) on success or
     /// [`take_back`](FaxSpooler::take_back) on failure.
     pub fn hand_over(&mut self, job: JobId, to: ServerId, out: &mut impl Outbox) {
-        if let Some(fax) = self.spooler.faxes.get(job).filter(|_| self.waits_for_line(job)) {
+        if let Some(fax) = self.spooler.faxes.get(job)
+            && self.waits_for_line(job)
+        {
             // A round number identifies the request for help that led to a handover. There was no
             // such request, so the round is 0.
             let message = fax.to_message(0);

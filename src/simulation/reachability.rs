@@ -779,7 +779,8 @@ impl NetworkState<'_, '_> {
             let later: Vec<_> = offered.take_while(|&server| !is_lost(server)).collect();
             self.share_past_server(taker, &later, &load, &stores)
         };
-        match spec.filter(|_| !rotation.is_empty()).map(|it| (it, it.routing)) {
+        let spec = if rotation.is_empty() { None } else { spec };
+        match spec.map(|it| (it, it.routing)) {
             None | Some((_, Routing::Ordered)) => offer_from(0),
             Some((_, Routing::LeastBusy)) => {
                 // A server that takes no calls is the least busy once all before it have a call.

@@ -98,7 +98,7 @@ impl PooledSample {
         let ratio = numerator / weight;
         Estimate {
             moments: self.terms.linearised(origin + ratio, [1.0 / weight, -ratio / weight]),
-            trials: self.total_weight.filter(|_| is_fraction),
+            trials: if is_fraction { self.total_weight } else { None },
         }
     }
 }

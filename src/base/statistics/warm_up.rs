@@ -41,7 +41,10 @@ pub(crate) fn mser5(observations: &[f64]) -> Option<usize> {
             }
         }
     }
-    let (discarded, _) = best.filter(|_| means.len() >= MIN_BATCHES)?;
+    if means.len() < MIN_BATCHES {
+        return None;
+    }
+    let (discarded, _) = best?;
     (discarded < means.len() / 2).then_some(discarded * BATCH_SIZE)
 }
 

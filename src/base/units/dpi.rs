@@ -53,7 +53,7 @@ impl FromStr for DotsPerInch {
     fn from_str(text: &str) -> Result<Self, ()> {
         let parse_number = |text: &str| {
             let is_all_digits = text.bytes().all(|byte| byte.is_ascii_digit());
-            text.parse::<u32>().ok().filter(|_| is_all_digits).ok_or(())
+            if is_all_digits { text.parse::<u32>().map_err(drop) } else { Err(()) }
         };
         let dots = text.strip_suffix("dpi").ok_or(())?;
         let dots = dots.trim_suffix(UNIT_SEPARATORS);

@@ -113,7 +113,9 @@ fn scripts_named_in(text: &str, folder: &Path) -> CompactSet<PathBuf> {
         let path = Path::new(word);
         let is_script =
             path.extension().is_some_and(|it| EXTENSIONS.iter().any(|known| it == *known));
-        if let Some(name) = path.file_name().filter(|_| is_script) {
+        if let Some(name) = path.file_name()
+            && is_script
+        {
             // The second is for a path such as `$HERE/ring.py`.
             scripts
                 .extend([path.to_owned(), folder.join(name)].into_iter().find(|it| it.is_file()));

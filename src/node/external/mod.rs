@@ -80,7 +80,7 @@ pub(crate) fn mark_as_used(name: &str) {
 
 /// Returns the name of the policy if exactly one program is registered.
 pub(crate) fn only_policy() -> Option<&'static str> {
-    programs().next().filter(|_| programs().count() == 1).map(Program::name)
+    if programs().count() == 1 { programs().next().map(Program::name) } else { None }
 }
 
 /// Returns the names of the policies on which no result depends.

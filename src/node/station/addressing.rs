@@ -43,7 +43,10 @@ pub(crate) fn find_wrong_address(
         return Some("a server names a peer that does not exist");
     }
     // The job of a custom message or timer is only a label.
-    match (addresses_of(output.job().filter(|_| !output.is_custom())?), *output) {
+    if output.is_custom() {
+        return None;
+    }
+    match (addresses_of(output.job()?), *output) {
         (JobAddresses::NeverExisted, _) => Some("a server names a job that does not exist"),
         (JobAddresses::Known(client, _), Output::Send { to: Node::Client(to), .. })
             if to != client =>

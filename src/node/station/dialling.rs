@@ -95,9 +95,12 @@ impl<W: Environment> EventContext<'_, W> {
     /// the node is notified, and the destination is marked as waiting for a line.
     pub(super) fn on_destination_available(&mut self, to: FacsimileId) {
         self.state.destinations.clear_awaiting_line(to);
-        let next =
-            self.state.destinations.first_with_waiter(to).filter(|_| !self.is_destination_busy(to));
-        let Some((job, &(server, _))) = next else { return };
+        let Some((job, &(server, _))) = self.state.destinations.first_with_waiter(to) else {
+            return;
+        };
+        if self.is_destination_busy(to) {
+            return;
+        }
         // The document can belong to another server only if one dispatcher controls all servers.
         // That server then dials it on `DialNext`.
         if server == self.env.server() {

@@ -96,7 +96,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.release_offers_before(peer, open_from);
             }
             Message::Own { job, .. } => {
-                if let Some(message) = RecordMessage::decode(&message).filter(|_| self.is_replicating()) {
+                if let Some(message) = RecordMessage::decode(&message) && self.is_replicating() {
                     self.on_record_message(peer, job, message);
                 } else if let Some(message) = message.as_custom() {
                     self.on_bypass_message(peer, message);

@@ -205,7 +205,9 @@ impl<O: Outbox> StepContext<'_, O> {
             }) => {
                 let handover = *handover;
                 self.on_handover_failed(id);
-                if let Some(job) = self.job(id).filter(|_| handover.transferred) {
+                if let Some(job) = self.job(id)
+                    && handover.transferred
+                {
                     job.spare_copy = Some(handover.link);
                 }
             }

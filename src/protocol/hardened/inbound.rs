@@ -221,9 +221,9 @@ impl<O: Outbox> StepContext<'_, O> {
             self.out.put(Output::Store { job: id, confirm: false });
             let document =
                 self.job(id).map(|job| job.document_message(0, HandoverPurpose::Help, false));
-            match document.filter(|_| self.is_replicating()) {
-                Some(document) => self.replicate(id, document, false),
-                None => self.accept(id),
+            match document {
+                Some(document) if self.is_replicating() => self.replicate(id, document, false),
+                _ => self.accept(id),
             }
         } else {
             self.out.put(Output::Store { job: id, confirm: true });

@@ -332,8 +332,9 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.send_locally(id);
         }
         let round = inquiry.round;
-        let offer = inquiry.offers.iter().find(|offer| !offer.no_line);
-        let Some(helper) = offer.filter(|_| is_usable).map(|offer| offer.helper) else {
+        let offer =
+            if is_usable { inquiry.offers.iter().find(|offer| !offer.no_line) } else { None };
+        let Some(helper) = offer.map(|offer| offer.helper) else {
             inquiry.offers.iter_mut().for_each(|offer| offer.no_line = true);
             return self.try_next_offer(id);
         };

@@ -328,13 +328,12 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.end_outbound(id, CallResult::TimedOut);
         }
         let Some(outbound) = self.outbound(id) else { return };
-        match outbound.failures.record(result, &retries).filter(|_| outbound.calls < retries.dials)
-        {
-            Some(redial_delay) => {
+        match outbound.failures.record(result, &retries) {
+            Some(redial_delay) if outbound.calls < retries.dials => {
                 (outbound.phase, outbound.pending_retry) = (SendPhase::AwaitingDial, Some(result));
                 self.out.put(Output::Arm { timer: Timer::Redial(id), span: redial_delay });
             }
-            None => self.end_outbound(id, result),
+            _ => self.end_outbound(id, result),
         }
     }
 
@@ -362,7 +361,9 @@ impl<O: Outbox> StepContext<'_, O> {
             outbound.calls = outbound.calls.saturating_sub(was_counted.into());
             outbound.phase = SendPhase::WaitingFor(Part::Modem);
             let delegator = self.job(id).and_then(|job| job.delegator);
-            if let Some(link) = delegator.filter(|_| self.server.draining) {
+            if let Some(link) = delegator
+                && self.server.draining
+            {
                 // Dialling again could mean waiting for the hours in which the fax may be sent,
                 // which would block the drain. So ask the delegator to take the fax back.
                 self.offer_back(id, link);

@@ -213,11 +213,11 @@ impl<O: Outbox> StepContext<'_, O> {
             Task::Receive(_) => self.on_inbound_retry_timeout(id),
         }
         // As a helper, ask the delegator whether the job is still needed.
-        let Some(link) = delegator.filter(|_| !self.job(id).is_some_and(|job| job.is_ended()))
-        else {
-            return;
-        };
-        self.request_status(id, link, HandoverSide::Taker);
+        if let Some(link) = delegator
+            && !self.job(id).is_some_and(|job| job.is_ended())
+        {
+            self.request_status(id, link, HandoverSide::Taker);
+        }
     }
 
     /// The part of [`Self::on_retry_timeout`] that is specific to inbound faxes.

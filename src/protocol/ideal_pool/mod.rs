@@ -292,7 +292,9 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         self.dequeue(id);
         self.pool.receiving.remove(&id);
         if let Some(job) = self.pool.jobs.remove(&id) {
-            if let Some(timer_server) = job.timer_server.filter(|_| job.options.expires) {
+            if let Some(timer_server) = job.timer_server
+                && job.options.expires
+            {
                 self.put(timer_server, Output::Disarm(Timer::Expiry(id)));
             }
             self.put(job.stored_at, Output::Discard(id));

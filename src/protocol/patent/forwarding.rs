@@ -53,8 +53,8 @@ impl<O: Outbox> PatentStep<'_, O> {
             }
             _ => None,
         };
-        let target = helper.filter(|_| shortage != Part::Disk);
-        target.is_some_and(|helper| self.forward_to(id, helper, Some(shortage)))
+        shortage != Part::Disk
+            && helper.is_some_and(|helper| self.forward_to(id, helper, Some(shortage)))
     }
 
     /// Under `ranked`, forwards a fax whose `diagnosis` has just ended, unless this server is the

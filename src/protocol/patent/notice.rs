@@ -33,7 +33,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         let has_peers = !self.server.setup.peers.is_empty();
         let is_own_job = self.fax(id).is_some_and(|fax| fax.requester.is_none());
         let policy = self.policy;
-        policy.patent_settings().filter(|_| has_peers && is_own_job)
+        if has_peers && is_own_job { policy.patent_settings() } else { None }
     }
 
     /// Handles a job for which the part `shortage` is unusable. Asks the peers for help if that is

@@ -264,12 +264,13 @@ impl Blame<'_, '_> {
             let (spent, outage) = job.time_account.totals_at(self.context.now);
             let is_delayed_by_outage =
                 spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY.max(spent.queueing_time());
-            let cause = job
-                .attribution
-                .affected_by
-                .or(outage.filter(|_| is_delayed_by_outage).map(|it| it.part));
-            let absent_owner = self.outages.part_if_down(Part::Server(job.home));
-            let cause = cause.or(absent_owner.filter(|_| job.calls.is_adopted));
+            let mut cause = job.attribution.affected_by;
+            if is_delayed_by_outage {
+                cause = cause.or(outage.map(|it| it.part));
+            }
+            if job.calls.is_adopted {
+                cause = cause.or(self.outages.part_if_down(Part::Server(job.home)));
+            }
             let cause = cause.filter(|&part| !self.outages.was_only_slow(part));
             let cause = cause.filter(|&part| is_delayed_by_outage || !self.has_equal_standby(part));
             // A fax that has mainly waited behind other work shows that the lines would be busy

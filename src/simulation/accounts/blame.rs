@@ -38,12 +38,12 @@ impl Blame<'_, '_> {
             Cause::Pause => failed.or_else(stuck_on_server),
             // The recipient has not requested the fax. A stopped or unreachable server is to blame
             // only if the recipient has not been notified yet.
-            Cause::Reader => {
+            Cause::Reader if matches!(job.read_state, ReadState::Unaware) => {
                 let lan = self.context.scenario.clients[job.client.index()].lan.id();
                 stuck_on_server()
                     .or_else(|| self.lans.failed_hop(lan, self.servers[server].config.lan()))
-                    .filter(|_| matches!(job.read_state, ReadState::Unaware))
             }
+            Cause::Reader => None,
             // `Later` is the wait for the send window.
             Cause::Later | Cause::Down => stuck_on_server(),
             // `Number` is the wait for other calls to the same number to end.
@@ -106,23 +106,22 @@ impl Blame<'_, '_> {
         let is_uploading = job.direction != Direction::Incoming && job.holders.is_empty();
         let client = if is_uploading { job.sender } else { job.client };
         let client_lan = self.context.scenario.clients[client.index()].lan.id();
-        let down_server =
-            || self.outages.part_if_down(Part::Server(server)).filter(|_| is_uploading);
+        let if_down =
+            |part, is_needed: bool| if is_needed { self.outages.part_if_down(part) } else { None };
         let queue = self.context.assumptions.has_queue.then(|| self.context.scenario.queue_id());
         self.servers
             .blocking_server(job)
-            .or_else(down_server)
-            .or_else(|| self.outages.part_if_down(Part::Client(client)).filter(|_| is_uploading))
-            .or_else(|| {
-                self.outages.part_if_down(Part::Disk(server)).filter(|_| job.holders.is_empty())
-            })
+            .or_else(|| if_down(Part::Server(server), is_uploading))
+            .or_else(|| if_down(Part::Client(client), is_uploading))
+            .or_else(|| if_down(Part::Disk(server), job.holders.is_empty()))
             .or_else(|| self.failure_to_hand_over(job))
             .or_else(|| self.failure_to_reach(server, queue?))
             .or_else(|| {
                 let involves_client = job.handovers().is_empty() && job.call.is_none();
-                self.lans
-                    .failed_hop(client_lan, self.servers[server].config.lan())
-                    .filter(|_| involves_client)
+                if !involves_client {
+                    return None;
+                }
+                self.lans.failed_hop(client_lan, self.servers[server].config.lan())
             })
     }
 

@@ -46,7 +46,7 @@ impl Accounts<'_, '_> {
         // peer to store its second copy. Such a fax counts as affected only once it has been
         // blocked for a noticeable time.
         let immediate_blocker =
-            blocker.filter(|_| cause != Cause::SecondCopy && job.due <= self.context.now);
+            if cause != Cause::SecondCopy && job.due <= self.context.now { blocker } else { None };
         if let Some(part) =
             immediate_blocker.or_else(|| job.time_account.noticeably_blocked_by(self.context.now))
         {

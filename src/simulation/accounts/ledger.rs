@@ -139,7 +139,7 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
 /// Returns when the job was stored. A rejected fax never was, even if a peer still has a copy that
 /// arrived after the sender had given up.
 fn stored_at(job: &Job) -> Option<Time> {
-    job.stored_at.filter(|_| job.accepted || job.outcome != Some(Outcome::Rejected))
+    if job.accepted || job.outcome != Some(Outcome::Rejected) { job.stored_at } else { None }
 }
 
 /// Breaks down the job's time up to `now` by cause. Also names the part (a component such as a
@@ -172,7 +172,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, scenario: &Scenario) -> La
     } else {
         (job.attribution.failed, job.attribution.saturated)
     };
-    let failure_reason = job.failure_reason.filter(|_| !is_delivered_or_in_flight);
+    let failure_reason = if is_delivered_or_in_flight { None } else { job.failure_reason };
     LatencyBreakdown {
         spent,
         end: failure_reason,

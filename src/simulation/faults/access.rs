@@ -63,7 +63,7 @@ impl<'s> Access<'s> {
     /// Returns whether `server` can use `trunk`, which is one of its own.
     pub(crate) fn trunk(&self, server: ServerId, trunk: TrunkId) -> TrunkAccess {
         let is_silent = self.silent.contains(&trunk);
-        let noticed = self.if_down(Part::Trunk(trunk)).filter(|_| !is_silent);
+        let noticed = if is_silent { None } else { self.if_down(Part::Trunk(trunk)) };
         match noticed
             .or_else(|| self.failed_hop(server, &self.scenario.trunks[trunk.index()].place))
         {

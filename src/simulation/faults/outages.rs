@@ -128,7 +128,8 @@ impl Outages {
     /// Returns `[total downtime, duration of the latest outage]` for `part`. Both are zero for a
     /// part that has only been slow.
     pub(crate) fn downtime(&self, part: Part, now: Time) -> [Span; 2] {
-        match self.history.get(&part).filter(|_| !self.was_only_slow(part)) {
+        match self.history.get(&part) {
+            Some(_) if self.was_only_slow(part) => [Span::ZERO; 2],
             Some(it) if it.active_causes > 0 => {
                 [it.past_downtime + now.since(it.latest_start), now.since(it.latest_start)]
             }

@@ -172,7 +172,9 @@ impl Faxes {
     /// Returns the result to report for `job`, which has expired. If a retry rule let it expire, that
     /// is the result of its last call.
     pub(crate) fn result_of_expired_fax(&self, job: JobId) -> CallResult {
-        match self.get(job).calls.given_up.filter(|_| self.logged_calls(job).is_none()) {
+        let given_up =
+            if self.logged_calls(job).is_none() { self.get(job).calls.given_up } else { None };
+        match given_up {
             Some(FailureReason::Busy) => CallResult::Busy,
             Some(FailureReason::NoAnswer) => CallResult::NoAnswer,
             Some(FailureReason::Shortened | FailureReason::Broken) => CallResult::Broken,

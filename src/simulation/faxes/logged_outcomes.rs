@@ -15,7 +15,7 @@ impl Faxes {
     #[inline]
     pub(crate) fn logged_failure(&self, job: JobId, attempt: u32) -> Option<FailedCall> {
         let calls = self.logged_calls(job)?;
-        let last = calls.failed.last().filter(|_| calls.is_given_up);
+        let last = if calls.is_given_up { calls.failed.last() } else { None };
         calls.failed.get(attempt.checked_sub(1)? as usize).or(last).copied()
     }
 
@@ -45,7 +45,10 @@ impl Faxes {
         job: Option<JobId>,
         stage: CallStage,
     ) -> Option<Span> {
-        let job = job.filter(|_| kind == CallKind::Outgoing)?;
+        if kind != CallKind::Outgoing {
+            return None;
+        }
+        let job = job?;
         let failure = self.logged_failure(job, self.get(job).dials)?;
         let is_as_logged = matches!(
             (failure.result, stage),
@@ -59,7 +62,7 @@ impl Faxes {
     pub(crate) fn logged_failure_reason(&self, job: JobId) -> Option<FailureReason> {
         let calls = self.logged_calls(job)?;
         let is_over = calls.is_given_up && self.get(job).dials as usize >= calls.failed.len();
-        calls.failed.last().filter(|_| is_over).map(|last| failure_reason_for(last.result))
+        if is_over { calls.failed.last().map(|last| failure_reason_for(last.result)) } else { None }
     }
 
     #[inline(always)]

@@ -171,11 +171,11 @@ pub(super) fn due_and_expiry(
 ) -> (Time, Option<Time>) {
     let spec = &scenario.traffic[flow as usize];
     let lifetime = spec.lifetime(direction);
-    match spec.hours.as_ref().filter(|_| direction == Direction::Outgoing) {
-        None => (earliest, lifetime.map(|lifetime| earliest + lifetime)),
-        Some(hours) => {
+    match &spec.hours {
+        Some(hours) if direction == Direction::Outgoing => {
             let due = hours.next(scenario.start, earliest);
             (due, lifetime.map(|lifetime| hours.after(scenario.start, due, lifetime)))
         }
+        _ => (earliest, lifetime.map(|lifetime| earliest + lifetime)),
     }
 }

@@ -165,7 +165,9 @@ impl Core<'_, '_> {
             if self.limits.is_exceeded() {
                 return;
             }
-            if let Some(spacing) = spacing.filter(|_| index > 0) {
+            if let Some(spacing) = spacing
+                && index > 0
+            {
                 let stream = &mut self.faxes.flows[flow_index as usize].stream;
                 at = at + Span::from_secs_f64(spacing.sample(stream));
                 self.context.queue.push(at, SimEvent::SpacedArrival { flow: flow_index });
@@ -253,7 +255,8 @@ impl Core<'_, '_> {
             let job = self.faxes.get(id);
             let partial_holder = job.receiver.filter(|server| !job.holders.contains(server));
             if let Some(server) = partial_holder
-                .filter(|_| caller_resumes && !self.context.reports_how_transfers_end())
+                && caller_resumes
+                && !self.context.reports_how_transfers_end()
             {
                 // Discard the partial document, since the remaining pages will never arrive.
                 // Without session feedback, the server is not told how calls end, so it would not

@@ -478,7 +478,10 @@ impl Core<'_, '_> {
                 lans.cancel(now, token, sink);
             });
         }
-        let server = server_id(to).filter(|_| payload.is_document())?;
+        if !payload.is_document() {
+            return None;
+        }
+        let server = server_id(to)?;
         self.servers.leave_admission_queue(&mut self.lans.sessions, server, session_id, token);
         was_admitted.then_some(server)
     }

@@ -85,7 +85,7 @@ impl Transfer {
     /// Returns the priority of a submission, or the default priority for any other transfer. Lower
     /// values go first.
     pub(crate) fn priority(&self) -> u8 {
-        let header = self.message().header().filter(|_| self.is_submission());
+        let header = if self.is_submission() { self.message().header() } else { None };
         header.map_or(JobOptions::PLAIN.priority, |header| header.handling.priority)
     }
 

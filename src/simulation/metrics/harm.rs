@@ -52,11 +52,10 @@ impl HarmedFaxes {
         self.count += 1;
         *self.origins.entry((job.flow, job.home)).or_default() += 1;
         let is_late = matches!(reason, HarmReason::Delay(_));
-        let spent = breakdown
-            .spent_until_destination
-            .as_ref()
-            .filter(|_| is_late)
-            .unwrap_or(&breakdown.spent);
+        let spent = match &breakdown.spent_until_destination {
+            Some(spent) if is_late => spent,
+            _ => &breakdown.spent,
+        };
         let until = job.arrived + spent.total();
         let window = Window { from: breakdown.due.min(until), until };
         self.window = Some(self.window.map_or(window, |known| known.spanning(window)));
@@ -131,7 +130,9 @@ impl HarmCounts {
         // A lost fax waits forever, so it has no meaningful delay.
         let was_delayed =
             outage_delay >= MIN_NOTICEABLE_DELAY && job.outcome != Some(Outcome::Lost);
-        if let Some(outage) = breakdown.outage.filter(|_| was_delayed) {
+        if let Some(outage) = breakdown.outage
+            && was_delayed
+        {
             let delays = self.delays.entry(outage.part).or_default();
             delays.faxes[direction] += 1;
             delays.delay_secs += outage_delay.as_secs_f64();

@@ -194,12 +194,12 @@ impl Observer for TimelineRecorder {
         }
         // Index 0 is for outgoing faxes, and index 1 for incoming ones.
         let delivery_times = &mut self.timeline.latencies[usize::from(!is_outgoing)];
-        match breakdown.spent_until_destination.filter(|_| delivered_at.is_some()) {
-            Some(spent) => {
+        match breakdown.spent_until_destination {
+            Some(spent) if delivered_at.is_some() => {
                 let seconds = |index: usize| spent.on(Cause::ALL[index]).as_secs_f64();
                 delivery_times.add(spent.total().as_secs_f64(), std::array::from_fn(seconds));
             }
-            None => delivery_times.failed += 1,
+            _ => delivery_times.failed += 1,
         }
     }
 

@@ -167,7 +167,9 @@ impl MetricScope {
             opens_outage: false,
         };
         // A count also includes the faxes that are already in flight when the window opens.
-        if let Some(window) = window.filter(|_| !metrics::is_count(metric)) {
+        if let Some(window) = window
+            && !metrics::is_count(metric)
+        {
             scope.earliest_arrival = window.from;
             scope.opens_outage = outages.iter().any(|outage| window.contains(outage.from));
         }

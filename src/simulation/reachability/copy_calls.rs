@@ -87,9 +87,8 @@ impl CopyCall<'_> {
         let scenario = self.scenario;
         let rate_of = |server| {
             let trunk = scenario.trunk_of(server);
-            scenario
-                .server_v34(server)
-                .filter(|_| trunk.is_none_or(|it| scenario.trunk_carries_v34(it.into())))
+            let is_carried = trunk.is_none_or(|it| scenario.trunk_carries_v34(it.into()));
+            if is_carried { scenario.server_v34(server) } else { None }
         };
         Some(rate_of(self.server)?.min(rate_of(self.peer)?))
     }

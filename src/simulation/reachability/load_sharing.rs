@@ -165,7 +165,7 @@ impl NetworkState<'_, '_> {
             // Without an offer of a line, the peers that were asked are a sample of the rest.
             outcome = outcome.or_else(Round { peers: last_resort, ..round }.outcome());
         }
-        let retry = negotiation.outbound_retry.filter(|_| !is_rejected);
+        let retry = if is_rejected { None } else { negotiation.outbound_retry };
         outcome.helped_within(rounds_within(retry, self.model.outbound_lifetime))
     }
 

@@ -133,10 +133,10 @@ impl Core<'_, '_> {
     pub(crate) fn restart_reception_at(&mut self, server: ServerId, job: JobId) {
         let fax = self.faxes.get_mut(job);
         let previous_receiver = fax.receiver.replace(server);
-        if let Some(previous_receiver) = previous_receiver.filter(|_| {
-            !self.context.reports_how_transfers_end()
-                && self.faxes.caller_can_resume(self.context.scenario, job)
-        }) {
+        if let Some(previous_receiver) = previous_receiver
+            && !self.context.reports_how_transfers_end()
+            && self.faxes.caller_can_resume(self.context.scenario, job)
+        {
             self.execute_output(previous_receiver, Output::Discard(job));
         }
         let fax = self.faxes.get_mut(job);

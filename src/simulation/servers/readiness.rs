@@ -89,7 +89,8 @@ impl Servers<'_> {
     /// next step, if that one is unresponsive and there is no central dispatcher.
     pub(crate) fn blocking_server(&self, job: &Job) -> Option<Part> {
         let is_unresponsive = |&server: &ServerId| !self[server].is_responsive();
-        let down_holder = job.holders.first().filter(|_| job.holders.iter().all(is_unresponsive));
+        let down_holder =
+            if job.holders.iter().all(is_unresponsive) { job.holders.first() } else { None };
         let down_responsible_server = Some(&job.attribution.server)
             .filter(|server| self.can_nodes_fail() && is_unresponsive(server));
         down_holder.or(down_responsible_server).map(|&server| Part::Server(server))

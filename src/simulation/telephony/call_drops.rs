@@ -125,7 +125,9 @@ impl TrunkCall {
         let in_page = |page| loss.fails_in_page(size(page));
         let mut derived =
             sample_drop(loss.fails_before_page(), in_page, pages.clone(), cause, stream);
-        if let Some(point) = derived.as_mut().filter(|_| !self.times.has_fixed_duration()) {
+        if let Some(point) = derived.as_mut()
+            && !self.times.has_fixed_duration()
+        {
             point.delay = Some(match point.page {
                 Some(page) => loss.time_to_drop_in_page(size(page)) + self.times.disconnect(),
                 None => loss.time_to_drop_before_page(),

@@ -100,6 +100,9 @@ impl Call {
 
     /// Returns the call's servers and job for the trace, or `None` if it has no job.
     fn participants(&self) -> Option<CallParties> {
+        if self.kind == CallKind::Held {
+            return None;
+        }
         let peer = match self.remote {
             RemoteEnd::Server(peer, Some(_)) => Some(peer),
             _ => None,
@@ -107,11 +110,8 @@ impl Call {
         Some(CallParties {
             server: self.server,
             peer,
-            job: self.try_job().filter(|_| self.kind != CallKind::Held)?,
-            is_between_servers: !matches!(
-                self.kind,
-                CallKind::Outgoing | CallKind::Incoming | CallKind::Held
-            ),
+            job: self.try_job()?,
+            is_between_servers: !matches!(self.kind, CallKind::Outgoing | CallKind::Incoming),
         })
     }
 }
@@ -281,7 +281,7 @@ impl Core<'_, '_> {
             }
             _ => None,
         };
-        let logged_job = job.filter(|_| !matches!(remote, RemoteEnd::Silent(_)));
+        let logged_job = if matches!(remote, RemoteEnd::Silent(_)) { None } else { job };
         let first_stage_time =
             self.faxes.logged_dial_time(kind, logged_job, stage).unwrap_or(first_stage_time);
         let first_stage_time =
@@ -634,7 +634,7 @@ impl Core<'_, '_> {
                 .saturating_sub(job.calls.pages_sent_by(call.server)),
         };
         let counted = job.counted;
-        let dropped_by = call.dropped_by.filter(|_| end != CallEnd::Complete);
+        let dropped_by = if end == CallEnd::Complete { None } else { call.dropped_by };
         if let Some(DropCause::Trunk(trunk) | DropCause::TimeLimit(trunk)) = dropped_by {
             self.annotate(record.job, Annotation::DroppedByTrunk(trunk));
         }

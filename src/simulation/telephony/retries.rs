@@ -70,7 +70,7 @@ impl Core<'_, '_> {
     /// Returns the slower modem that `server` uses for `job`, if one of its calls has dropped.
     pub(crate) fn retry_modem(&self, server: ServerId, job: JobId) -> Option<Modem> {
         let modem = self.servers[server].config.behaviour().retry_modem;
-        modem.filter(|_| self.faxes.get(job).calls.has_dropped())
+        if modem.is_some() && self.faxes.get(job).calls.has_dropped() { modem } else { None }
     }
 
     /// Lets `job` expire at `server`, which has just scheduled a retry that must not take place.
@@ -106,7 +106,10 @@ impl Core<'_, '_> {
 fn count_attempt(context: &Context<'_>, fax: &mut Job, call: &Call, end: CallEnd) -> bool {
     let Assumptions { one_dispatcher, has_queue, copies, .. } = context.assumptions;
     // A shared queue or a replicated record has the whole count.
-    let Some(result) = end.result().filter(|_| !has_queue && copies == 1) else { return false };
+    if has_queue || copies != 1 {
+        return false;
+    }
+    let Some(result) = end.result() else { return false };
     // A dispatcher counts no dropped call, because it takes each for a failure of its own parts.
     let is_uncounted = one_dispatcher && result == CallResult::Broken;
     if is_uncounted && (call.dropped_by.is_none() || end == CallEnd::Unconfirmed) {

@@ -362,7 +362,8 @@ impl TrunkTable {
 
     /// Like [`Self::first_obstacle`], if all trunks of `server` are blocked.
     pub(crate) fn cut_off_by(&self, server: ServerId) -> Option<Part> {
-        self.first_obstacle(server).filter(|_| self.first_working(server).is_none())
+        let obstacle = self.first_obstacle(server)?;
+        self.first_working(server).is_none().then_some(obstacle)
     }
 
     /// Returns a trunk that has failed silently, if `server` has no other for its calls.
@@ -756,7 +757,11 @@ impl Telephony {
         trunks.outgoing_route(
             server,
             count,
-            failed.filter(|_| scenario.line_use(server).retry_on_next_trunk),
+            if failed.is_some() && scenario.line_use(server).retry_on_next_trunk {
+                failed
+            } else {
+                None
+            },
         )
     }
 

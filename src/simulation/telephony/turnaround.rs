@@ -84,7 +84,9 @@ impl Core<'_, '_> {
         self.accounts().set_time_cause_at(server, job, Cause::Call);
         let purpose = Purpose::BeforeDial(PendingDial { job: self.faxes.reference(job), batch });
         self.servers[server].dial_preparations.pending += 1;
-        if let Some(id) = self.advance_turnaround_for(server, job).filter(|_| has_channel) {
+        if let Some(id) = self.advance_turnaround_for(server, job)
+            && has_channel
+        {
             self.servers[server].dial_preparations.in_advance -= 1;
             self.telephony.turnarounds[id].purpose = purpose;
             self.offer_idle_line(server);

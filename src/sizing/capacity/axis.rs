@@ -5,9 +5,9 @@ use crate::scenario::{Axis, LoadedScenario, unquote};
 
 /// The default range ends at this multiple of the present size, scaled by any growth in load.
 const MAX_SIZE_FACTOR: u32 = 4;
-/// It extends at least this far beyond the present size.
+/// The default range extends at least this far beyond the present size.
 const MIN_FURTHER_SIZES: u32 = 8;
-/// It never goes beyond this many lines or channels, unless the present size does.
+/// The default range never goes beyond this many lines or channels, unless the present size does.
 const MAX_SIZE: u32 = 10_000;
 
 #[derive(Clone, Debug)]

@@ -31,7 +31,7 @@ pub(super) struct PlanBudget {
     stage: RefCell<FaxBudget>,
     /// The faxes that are kept for the stages after it.
     reserve: Cell<f64>,
-    /// What is known so far, which starts each progress message. An interrupted command prints the last of these.
+    /// The latest finding, which starts each progress message. An interrupted command prints the last of these.
     finding: RefCell<String>,
 }
 

@@ -160,7 +160,10 @@ impl<'a> PlanSearch<'a> {
         };
         let is_smaller = least_equipment(&relaxed)
             .is_some_and(|new| least.is_none_or(|old| size(new) < size(old)));
-        let design = name_least_design(&relaxed).filter(|_| is_smaller);
+        if !is_smaller {
+            return Ok(None);
+        }
+        let design = name_least_design(&relaxed);
         Ok(design.map(|design| BatchAdvice { design: Some(design), ..advice }))
     }
 }

@@ -12,7 +12,7 @@ use crate::sizing::results::plan::{Condition, Plan};
 
 /// The pairs of runs that show whether a design does more harm than the site as it is.
 const HARM_RUNS: u32 = 4;
-/// It must leave this many more faxes undelivered in each of them, and this fraction more.
+/// A harmful design leaves this many more faxes undelivered in each of them, and this fraction more.
 const MIN_FURTHER_FAXES: f64 = 2.0;
 const MIN_FURTHER_FRACTION: f64 = 0.1;
 
@@ -54,7 +54,10 @@ impl<'j, 'c, 'r> RowJudge<'j, 'c, 'r> {
         let mut failures = Vec::new();
         for &condition in &self.conditions {
             let [situation] = &candidates.situations(&[], condition)?[..] else { continue };
-            for case in situation.cases.iter().filter(|_| situation.kind.overrides().is_none()) {
+            if situation.kind.overrides().is_some() {
+                continue;
+            }
+            for case in &situation.cases {
                 let faults: Vec<_> = case.scenario.active_faults().collect();
                 for joint in faults.chunk_by(|first, next| first.name == next.name) {
                     let FaultSchedule::At { repair_after, .. } = joint[0].when else { continue };

@@ -15,7 +15,7 @@ use crate::sizing::results::plan::{Condition, Listing, Plan};
 /// The most designs in one search. Few are simulated, but the search keeps track of all.
 const MAX_DESIGNS: usize = 100_000;
 
-/// What a plan sizes.
+/// The site and the keys that a plan sizes.
 pub(super) struct Question {
     /// The site, with a length that covers all its situations.
     pub(super) site: LoadedScenario,
@@ -129,7 +129,7 @@ pub(super) fn validate(candidates: Candidates<'_>, plan: &Plan) -> Result<(), An
             "the scenario has no traffic, so there is nothing to size",
         ));
     }
-    let Some(prices) = plan.prices.filter(|_| plan.listing == Listing::Designs) else {
+    let (Some(prices), Listing::Designs) = (plan.prices, plan.listing) else {
         return Ok(());
     };
     let items =
@@ -165,7 +165,9 @@ fn parse_axes(
         if is_grid || resource.is_some() {
             sort_numbers(axis);
         }
-        if let Some(resource) = resource.filter(|_| !chooses_reservation) {
+        if let Some(resource) = resource
+            && !chooses_reservation
+        {
             skip_sizes_below_reservation(axis, &resource, site, monitor);
         }
     }

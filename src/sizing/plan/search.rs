@@ -48,7 +48,7 @@ impl<'a> PlanSearch<'a> {
             plan.with_free_changes = self.free_changes(judge, &plan, plan.chosen.is_empty())?;
         }
         // The values of `--choose` are the user's question, so no other design takes their place.
-        let mut design = plan.with_free_changes.clone().filter(|_| plan.chosen.is_empty());
+        let mut design = if plan.chosen.is_empty() { plan.with_free_changes.clone() } else { None };
         if let Some(design) = &design {
             self.runs.report(format!("the targets are met with `{}`", set_options(&design.set)));
         }
@@ -89,7 +89,9 @@ impl<'a> PlanSearch<'a> {
         for (row, assessment) in rows.zip(assessments) {
             row.now = Some(assessment);
         }
-        if let Some(verdict) = describe_present(plan).filter(|_| !self.runs.is_optional) {
+        if let Some(verdict) = describe_present(plan)
+            && !self.runs.is_optional
+        {
             self.runs.store.monitor.announce(&format!("{verdict} Searching for sizes..."));
         }
         Ok(())
@@ -135,11 +137,10 @@ impl<'a> PlanSearch<'a> {
         let trunks_differ =
             plan.resource.iter().flat_map(|resource| &resource.trunks).any(|trunk| trunk.floor > 0);
         let is_answered = !sizes.enough.is_empty() && !are_listed && !trunks_differ;
-        let Some(present) =
-            plan.present_verdict().filter(|_| plan.chosen.is_empty() && !is_answered)
-        else {
+        if is_answered || !plan.chosen.is_empty() {
             return Ok(sizes);
-        };
+        }
+        let Some(present) = plan.present_verdict() else { return Ok(sizes) };
         let mut row_judge = RowJudge::new(judge, self.runs, plan, "sizing each part");
         let mut designer = PlanDesigner::new(site.clone(), &mut row_judge);
         let set = if present == TargetVerdict::Yes {

@@ -68,7 +68,7 @@ impl Plan {
 
     /// Returns the design to build, if the site should change.
     pub(crate) fn advice(&self) -> Option<&ShownDesign> {
-        self.design.as_ref().filter(|_| self.verdict() == TargetVerdict::Yes)
+        if self.verdict() == TargetVerdict::Yes { self.design.as_ref() } else { None }
     }
 
     pub(crate) fn row(&self, condition: Condition) -> Option<&Row> {

@@ -28,7 +28,7 @@ const PREVIEW_RUNS: u32 = 2;
 /// The runs so far by their case and seed, for all settings of the page.
 pub(super) type RunCache = CompactMap<(String, u64), Measured<RunObservation>>;
 
-/// What is sized, and for what.
+/// The site, the key and the situations of a search for sizes.
 pub(super) struct SliderQuestion {
     pub(super) site: LoadedScenario,
     pub(super) resource: SizedResource,

@@ -1,5 +1,7 @@
 //! The options of `faxsim plot` that choose its axes, with their labels, ranges and scales.
 
+use std::fmt::Display;
+
 use clap::Args;
 
 use crate::base::units::{Bytes, Span};
@@ -89,29 +91,37 @@ impl AxisArguments {
             }
         }
         for text in &self.range {
-            let invalid = |message: &str| usage(format_args!("--range {text}: {message}"));
+            let invalid = |message: &dyn Display| usage(format_args!("--range {text}: {message}"));
             let parts = text
                 .split_once('=')
                 .and_then(|(name, range)| Some((name, range.split_once("..")?)));
             let (name, (low, high)) =
-                parts.ok_or_else(|| invalid("write AXIS=LOW..HIGH, such as late=0..50"))?;
+                parts.ok_or_else(|| invalid(&"write AXIS=LOW..HIGH, such as late=0..50"))?;
             for axis in axes_named(study, name).map_err(|message| invalid(&message))? {
                 let limits = &mut choice_of(axis, &mut x, &mut y).limits;
                 limits.low = parse_limit(study, axis, low).map_err(|message| invalid(&message))?;
                 limits.high =
                     parse_limit(study, axis, high).map_err(|message| invalid(&message))?;
                 if limits.low.zip(limits.high).is_some_and(|(low, high)| low >= high) {
-                    return Err(invalid("the lower end must be below the upper one"));
+                    return Err(invalid(&"the lower end must be below the upper one"));
                 }
                 if limits.is_logarithmic
                     && limits.low.into_iter().chain(limits.high).any(|end| end <= 0.0)
                 {
-                    return Err(invalid("a logarithmic axis must start above 0"));
+                    return Err(invalid(&"a logarithmic axis must start above 0"));
                 }
             }
         }
         Ok((x, y))
     }
+}
+
+#[derive(Debug, thiserror::Error)]
+enum AxisError {
+    #[error("the figure has no such axis; it has {known}")]
+    UnknownAxis { known: String },
+    #[error("`{text}` does not suit this axis; write a value such as {example}")]
+    UnsuitableLimit { text: String, example: String },
 }
 
 const fn choice_of<'c>(
@@ -125,7 +135,7 @@ const fn choice_of<'c>(
     }
 }
 
-fn axes_named(study: &RankedStudy<'_>, name: &str) -> Result<Vec<Axis>, String> {
+fn axes_named(study: &RankedStudy<'_>, name: &str) -> Result<Vec<Axis>, AxisError> {
     let name = name.trim();
     let metrics = &study.table.plan.metrics;
     let key = study.x_axis.as_ref().map(|sweep| sweep.axis.path.as_str());
@@ -140,24 +150,24 @@ fn axes_named(study: &RankedStudy<'_>, name: &str) -> Result<Vec<Axis>, String> 
     }
     let names: Vec<_> =
         key.into_iter().chain(metrics.iter().map(|metric| metric.name.as_str())).collect();
-    Err(format!("the figure has no such axis; it has {}", quoted_list(&names)))
+    Err(AxisError::UnknownAxis { known: quoted_list(&names) })
 }
 
 /// Reads one end of a range, in the unit of the axis's values. An empty `text` leaves it open.
-fn parse_limit(study: &RankedStudy<'_>, axis: Axis, text: &str) -> Result<Option<f64>, String> {
+fn parse_limit(study: &RankedStudy<'_>, axis: Axis, text: &str) -> Result<Option<f64>, AxisError> {
     let text = text.trim();
     if text.is_empty() {
         return Ok(None);
     }
     let (digits, suffix) = split_number(text);
     let number = digits.parse::<f64>().ok();
-    let plain = number.filter(|_| suffix.is_empty());
+    let plain = if suffix.is_empty() { number } else { None };
     let seconds = text.parse().ok().map(Span::as_secs_f64);
     let (value, example) = match axis {
         _ if plain == Some(0.0) => return Ok(plain),
         Axis::X => {
             let unit = study.x_axis.as_ref().map_or("", |sweep| sweep.axis.unit.trim());
-            let in_unit = number.filter(|_| suffix.trim() == unit);
+            let in_unit = if suffix.trim() == unit { number } else { None };
             let of_time = seconds.zip(format!("1 {unit}").parse().ok().map(Span::as_secs_f64));
             (
                 plain.or(in_unit).or(of_time.map(|(seconds, size)| seconds / size)),
@@ -179,7 +189,8 @@ fn parse_limit(study: &RankedStudy<'_>, axis: Axis, text: &str) -> Result<Option
             }
         }
     };
-    value.map(Some).ok_or_else(|| {
-        format!("`{text}` does not suit this axis; write a value such as {}", example.trim())
+    value.map(Some).ok_or_else(|| AxisError::UnsuitableLimit {
+        text: text.to_owned(),
+        example: example.trim().to_owned(),
     })
 }

@@ -391,5 +391,8 @@ fn timer(
     if has_spooler {
         return Err(InvalidOutput::SpoolerDoesThis);
     }
-    job.filter(|_| body.is_null()).map(fax_timer).ok_or(InvalidOutput::FaxTimer(name))
+    match job {
+        Some(job) if body.is_null() => Ok(fax_timer(job)),
+        _ => Err(InvalidOutput::FaxTimer(name)),
+    }
 }

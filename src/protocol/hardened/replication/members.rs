@@ -318,7 +318,11 @@ impl<O: Outbox> StepContext<'_, O> {
             return None;
         }
         let replica = self.server.replicas.get(id)?;
-        replica.ownership().filter(|_| replica.is_outbound() && replica.record.progress.is_accepted)
+        if replica.is_outbound() && replica.record.progress.is_accepted {
+            replica.ownership()
+        } else {
+            None
+        }
     }
 
     /// Returns the [arbiter](super::bypass) that a call or a result waits for.
@@ -326,7 +330,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let ownership = self.fenced_ownership(id)?;
         let phase = self.server.replicas.get(id)?.phase();
         let could_conflict = matches!(phase, Phase::Dialling | Phase::Ended(_));
-        ownership.arbiter(&self.server.peers).filter(|_| could_conflict)
+        if could_conflict { ownership.arbiter(&self.server.peers) } else { None }
     }
 
     /// Returns the peers that a commit waits for under `at-most-once`, because they could send the
@@ -434,7 +438,10 @@ impl<O: Outbox> StepContext<'_, O> {
         // A copy that is in transit delays the messages behind it.
         let is_receiving = ownership.search.transfer().map(|it| it.peer) == witness;
         let has_failed = ownership.members.iter().any(was_asked) && !is_receiving;
-        let Some(witness) = witness.filter(|_| has_failed) else { return };
+        if !has_failed {
+            return;
+        }
+        let Some(witness) = witness else { return };
         if let Some(peer) = self.peer(witness) {
             peer.is_overdue = true;
         }
@@ -473,7 +480,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let witness = needs_witness.then(|| ownership.witness(own_id, peers)).flatten();
         let may_call = !is_closed && !self.settings.accept_one_copy;
         let witness = witness.filter(|peer| may_call || peer.is_on_lan()).map(|peer| peer.id);
-        if let Some(witness) = witness.filter(|_| !ownership.has_witness_vote(peers, self.settings))
+        if let Some(witness) = witness
+            && !ownership.has_witness_vote(peers, self.settings)
         {
             ownership.enlist(witness, version);
         }
@@ -537,7 +545,11 @@ impl<O: Outbox> StepContext<'_, O> {
             ownership.enlist(arbiter, record.version);
         }
         let mirror = ownership.mirror(peers).map(|it| it.id);
-        let witness = witness.filter(|_| !ownership.has_witness_vote(peers, self.settings));
+        let witness = if witness.is_some() && ownership.has_witness_vote(peers, self.settings) {
+            None
+        } else {
+            witness
+        };
         let mut requests: SmallVec<(ServerId, Request), 2> = SmallVec::new();
         for member in &mut ownership.members {
             let peer = Some(member.id);
@@ -577,7 +589,8 @@ impl<O: Outbox> StepContext<'_, O> {
             let can_send = peers::find(peers, member.id)
                 .is_none_or(|peer| peer.is_on_lan() || !peer.is_dead() && needs_call);
             // A version that only a release has raised is not worth sending again.
-            let request = request.filter(|_| can_send).map(|it| (it, ownership.changed_at));
+            let request =
+                if can_send { request.map(|it| (it, ownership.changed_at)) } else { None };
             if request.is_some() && member.unanswered.is_some() {
                 continue;
             }

@@ -240,7 +240,9 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         job.term = term;
         let is_new = !job.accepted;
-        if let Some(outbound) = job.as_outbound().filter(|_| is_new) {
+        if let Some(outbound) = job.as_outbound()
+            && is_new
+        {
             (outbound.calls, outbound.failures) = (progress.calls, progress.failures);
             outbound.in_doubt = progress.in_doubt;
         }
@@ -314,7 +316,10 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Adopts `phase` if it is a fact in any term, and new to this server.
     pub(super) fn note_final_phase(&mut self, id: JobId, phase: Phase) {
-        let Some(replica) = self.replica(id).filter(|_| phase.is_final()) else { return };
+        if !phase.is_final() {
+            return;
+        }
+        let Some(replica) = self.replica(id) else { return };
         let phase = if replica.phase() == Phase::Closed { Phase::Closed } else { phase };
         if replica.has_waiting_sender {
             self.accept_replicated(id);
@@ -390,7 +395,9 @@ impl<O: Outbox> StepContext<'_, O> {
         if !has_document && self.is_in_call(id) {
             // The end of the call tells whether the fax got through.
             self.out.put(Output::HangUp(id));
-        } else if let Some(successor) = successor.filter(|_| leaves || !has_document) {
+        } else if let Some(successor) = successor
+            && (leaves || !has_document)
+        {
             self.appoint(id, successor, true);
         } else if has_document {
             if can_start {

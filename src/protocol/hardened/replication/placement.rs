@@ -255,9 +255,10 @@ impl<O: Outbox> StepContext<'_, O> {
         if custody == Custody::Ready && was_passed_over {
             search.set_setback(peer, Setback::Late);
         }
-        let Some(attempt) = search.attempt.filter(|_| search.candidate() == Some(peer)) else {
+        let Some(attempt) = search.attempt else { return };
+        if search.candidate() != Some(peer) {
             return;
-        };
+        }
         match (attempt, custody) {
             (_, Custody::Holds) => {
                 (search.attempt, search.slow_transfers) = (None, 0);
@@ -347,7 +348,9 @@ impl<O: Outbox> StepContext<'_, O> {
                 (link.peer, gives_up.then_some(Setback::TooSlow))
             }
         };
-        if let Some(peer) = self.peer(peer).filter(|_| has_choice) {
+        if let Some(peer) = self.peer(peer)
+            && has_choice
+        {
             peer.is_slow = true;
         }
         if let Some(setback) = setback {

@@ -145,10 +145,9 @@ impl<O: Outbox> StepContext<'_, O> {
         let asks_nobody = self.has_mutant(Mutant::ClaimNotMade);
         match self.server.replicas.get(id).map(|it| &it.role) {
             Some(Role::Claimant(claim)) if !asks_nobody => {
-                let unmonitored =
-                    claim.unmonitored.iter().copied().filter(|_| !claim.has_timed_out);
+                let unmonitored = if claim.has_timed_out { &[] } else { &claim.unmonitored[..] };
                 self.live_peers()
-                    .chain(unmonitored)
+                    .chain(unmonitored.iter().copied())
                     .filter(|&peer| !claim.has_vote_of(peer))
                     .collect()
             }

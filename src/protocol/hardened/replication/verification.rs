@@ -78,7 +78,9 @@ impl<O: Outbox> StepContext<'_, O> {
         let asks_again = self.awaits_unmonitored_vote(ownership);
         if elapsed == limit || asks_again && waited >= limit {
             self.doubt_record(id, false);
-        } else if let Some(ownership) = self.ownership(id).filter(|_| asks_again) {
+        } else if let Some(ownership) = self.ownership(id)
+            && asks_again
+        {
             ownership.unverified_for = waited;
         }
     }

@@ -180,7 +180,7 @@ impl Core<'_, '_> {
             && !self.faxes.needs_resubmission(id)
             && !self.faxes.has_shared_image(id)
             && job.attribution.failed.is_none();
-        let outage_count = self.outages.count_if_all_up().filter(|_| is_ordinary);
+        let outage_count = if is_ordinary { self.outages.count_if_all_up() } else { None };
         let key = GroupKey { server, session_id, submitted_for, priority, size, outage_count };
         let sequence = self.lans.sessions_mut().next_sequence();
         let Servers { dispatcher, sites, .. } = &mut self.servers;

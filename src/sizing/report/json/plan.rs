@@ -229,7 +229,7 @@ pub(crate) fn render(plan: &Plan) -> String {
         situations: rows().filter_map(|row| row.after.as_ref()).map(situation_json).collect(),
         ordinary_day: ordinary_day.and_then(|row| row.after.as_ref()).map(situation_json),
     });
-    let resource = plan.resource.as_ref().filter(|_| plan.listing != Listing::Designs);
+    let resource = if plan.listing == Listing::Designs { None } else { plan.resource.as_ref() };
     json::pretty_print(&PlanJson {
         revision: REVISION,
         verdict: verdict_name(plan.verdict()),
@@ -272,7 +272,10 @@ fn needed_value_json(needed: &Needed) -> NeededValueJson<'_> {
 }
 
 fn search_json(plan: &Plan) -> Option<SearchJson<'_>> {
-    let needed = plan.sizes.needed.as_ref().filter(|_| plan.listing == Listing::Search)?;
+    if plan.listing != Listing::Search {
+        return None;
+    }
+    let needed = plan.sizes.needed.as_ref()?;
     Some(SearchJson {
         path: plan.chosen.first()?,
         needed: needed_value_json(needed),
@@ -333,7 +336,8 @@ fn advice_json(plan: &Plan) -> AdviceJson<'_> {
             .filter(|design| design.has_purchase() == has_purchase)?;
         Some(SettingsJson { description: describe_changes(design), set: &design.set })
     };
-    let ordinary_day = plan.row(Condition::WithoutFaults).filter(|_| plan.sizes.enough.is_empty());
+    let ordinary_day =
+        if plan.sizes.enough.is_empty() { plan.row(Condition::WithoutFaults) } else { None };
     let enough = ordinary_day.and_then(|row| row.needed.as_ref()?.enough.as_deref());
     AdviceJson {
         batch_advice: plan.batch_advice.as_ref().map(batch_advice_json),

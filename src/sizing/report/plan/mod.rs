@@ -29,7 +29,7 @@ use crate::sizing::results::plan::Plan;
 pub(crate) fn report(plan: &Plan, proposed_file: Option<&str>) -> Report {
     let facts =
         format!("{} under {}", names::volume(plan, plan.site.expected_faxes), plan.site.policy);
-    let present = plan.present_verdict().filter(|_| plan.chosen.is_empty());
+    let present = if plan.chosen.is_empty() { plan.present_verdict() } else { None };
     let mut report = Report {
         verdict: verdict(plan),
         tone: present.unwrap_or_else(|| plan.verdict()).into(),
@@ -61,7 +61,9 @@ pub(crate) fn alternatives(plan: &Plan) -> Vec<String> {
             names::choice(plan, choice)
         ));
     }
-    if let Some(design) = plan.with_free_changes.as_ref().filter(|_| !plan.chosen.is_empty()) {
+    if let Some(design) = plan.with_free_changes.as_ref()
+        && !plan.chosen.is_empty()
+    {
         sentences.push(format!(
             "Another design meets the targets. {} That is `{}`.",
             describe_changes(design),

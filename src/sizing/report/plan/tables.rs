@@ -141,7 +141,10 @@ pub(super) fn result_cell(result: &TargetResult) -> Cell {
 
 /// Returns the numbered changes of the advised design. The verdict names those of `--choose`.
 pub(super) fn changes(plan: &Plan) -> Option<Table> {
-    let shown = plan.advice().filter(|_| plan.chosen.is_empty())?;
+    if !plan.chosen.is_empty() {
+        return None;
+    }
+    let shown = plan.advice()?;
     let mut table = Table::new([""]);
     for (number, change) in (1..).zip(&shown.design.changes) {
         let condition =
@@ -149,7 +152,9 @@ pub(super) fn changes(plan: &Plan) -> Option<Table> {
         table.push([format!("{number}. {}{condition}", changes::describe(change))]);
     }
     table.notes.push(format!("`{}`", set_options(&shown.design.set)));
-    if let Some(prices) = plan.prices.filter(|_| shown.design.has_purchase()) {
+    if let Some(prices) = plan.prices
+        && shown.design.has_purchase()
+    {
         let [now, after] =
             [plan.site.equipment, shown.equipment].map(|equipment| amount(prices.cost(equipment)));
         table.notes.push(format!("cost {now} now, {after} after"));

@@ -82,7 +82,9 @@ fn of_site(plan: &Plan) -> String {
     }
     let opening = describe_present(plan).unwrap_or_default();
     let opening = opening.trim_end_matches('.');
-    if let Some((resource, needed)) = needed.filter(|_| plan.with_free_changes.is_none()) {
+    if let Some((resource, needed)) = needed
+        && plan.with_free_changes.is_none()
+    {
         let enough = needed.enough.as_deref().unwrap_or_default();
         return match names::needed(needed).unwrap_or_default() {
             _ if present == TargetVerdict::Undecided => {

@@ -31,7 +31,9 @@ pub(crate) fn warnings(plan: &Plan) -> Vec<String> {
         warnings
             .extend(assessment.fault_warning.clone().filter(|warning| !warnings.contains(warning)));
     }
-    if let Some(choice) = plan.sizes.enough.first().filter(|_| plan.design.is_none()) {
+    if let Some(choice) = plan.sizes.enough.first()
+        && plan.design.is_none()
+    {
         for spot in &choice.blind_spots {
             if known.iter().all(|other| {
                 other.metric != spot.metric || spot.fraction > other.fraction + MIN_WIDENING
