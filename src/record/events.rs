@@ -94,7 +94,7 @@ pub enum TraceEvent {
     /// The first call attempt for a document begins.
     FirstDialled {
         /// The index of the job's traffic source.
-        flow: u32,
+        source: u32,
         /// How long the document had been ready to send.
         waited: Span,
     },
@@ -535,7 +535,7 @@ pub enum Annotation {
     /// Precedes each [`TraceEvent::Delivered`], [`TraceEvent::Result`] and [`TraceEvent::NoResult`].
     TimedFax {
         /// The index of the fax's traffic source.
-        flow: u32,
+        source: u32,
         /// The time from its offer until it was due.
         deferral: Span,
     },
@@ -699,7 +699,7 @@ pub struct DialAttempt {
     /// The job's direction.
     pub direction: Direction,
     /// The index of the job's traffic source.
-    pub flow: u32,
+    pub source: u32,
     /// The job's client.
     pub client: ClientId,
     /// The one-based attempt number for this document.
@@ -787,7 +787,7 @@ pub struct Takeover {
     /// The document's job.
     pub job: JobId,
     /// The index of the job's traffic source.
-    pub flow: u32,
+    pub source: u32,
     /// The requesting server.
     pub asker: ServerId,
     /// The server that takes over.
@@ -826,7 +826,7 @@ pub struct Settlement {
     /// Whether the client knows the result.
     pub has_result: bool,
     /// The index of the job's traffic source.
-    pub flow: u32,
+    pub source: u32,
     /// Whether the job was rejected, or failed because no line was idle and the queue was
     /// full.
     pub blocked: bool,

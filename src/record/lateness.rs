@@ -11,20 +11,20 @@ pub(crate) struct LateLimits {
 }
 
 impl LateLimits {
-    /// Returns the deadline of the source `flow`, if it has its own.
-    pub(crate) fn deadline(&self, flow: u32) -> Option<Span> {
-        self.deadlines.iter().find(|(source, ..)| *source == flow).map(|(.., deadline)| *deadline)
+    /// Returns the deadline of this `source`, if it has its own.
+    pub(crate) fn deadline(&self, source: u32) -> Option<Span> {
+        self.deadlines.iter().find(|(own, ..)| *own == source).map(|(.., deadline)| *deadline)
     }
 
-    /// Returns the limit on the time from when a fax of the source `flow` is due.
-    pub(crate) fn of(&self, flow: u32) -> Span {
-        self.deadline(flow).unwrap_or(self.late_after)
+    /// Returns the limit on the time from when a fax of this `source` is due.
+    pub(crate) fn of(&self, source: u32) -> Span {
+        self.deadline(source).unwrap_or(self.late_after)
     }
 
     /// Returns the limit on the time from the offer of a fax until its result. Only a deadline
     /// leaves out the `deferral`, the time until the fax is due.
-    pub(crate) fn for_result(&self, flow: u32, deferral: Span) -> Span {
-        self.deadline(flow).map_or(self.late_after, |deadline| deferral + deadline)
+    pub(crate) fn for_result(&self, source: u32, deferral: Span) -> Span {
+        self.deadline(source).map_or(self.late_after, |deadline| deferral + deadline)
     }
 
     /// Returns whether the limits are the same, whatever the order of the sources.

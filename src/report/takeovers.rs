@@ -69,7 +69,7 @@ pub(super) fn describe_only_kind(results: &Results, scenario: &Scenario) -> Opti
     let faxes = pluralise(count, &noun, &format!("{noun}es"));
     let route = if kind.is_over_pstn { "through the PSTN" } else { "through the LAN" };
     let mut triggers = vec![format!("{} {trigger}", name(kind.from, &results.record))];
-    let lan = scenario.sites()[kind.from.index()].lan.id();
+    let lan = scenario.hosts()[kind.from.index()].lan.id();
     let LanRecord { name: lan_name, congested, .. } = &results.record.lans[lan.index()];
     if kind.is_over_pstn && *congested > 0.0 {
         // A LAN that is down counts as congested too.

@@ -141,7 +141,7 @@ impl Scenario {
     /// Returns the random faults that can happen, each with its index. A failure domain is one fault.
     fn random_faults(&self) -> Vec<(usize, RandomFailure)> {
         let exists = |fault: &Fault| {
-            fault.part.server().is_none_or(|server| server.index() < self.sites().len())
+            fault.part.server().is_none_or(|server| server.index() < self.hosts().len())
         };
         let mut faults = Vec::new();
         for (index, fault) in self.faults.iter().enumerate() {

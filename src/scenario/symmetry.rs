@@ -149,7 +149,7 @@ impl NetworkGraph {
     /// Adds the references that follow from defaults and from the order of the tables.
     fn add_implied_edges(&mut self, scenario: &Scenario) {
         let topology = PeerTopology::new(scenario);
-        for (index, site) in scenario.sites().iter().enumerate() {
+        for (index, site) in scenario.hosts().iter().enumerate() {
             let node = self.nodes[&site.name];
             self.add_edge(node, "on", &site.lan.to_string());
             if index == scenario.servers.len() {

@@ -213,11 +213,11 @@ impl Core<'_, '_> {
         let now = self.context.now;
         self.pin_journal_jobs(server);
         self.faults.record_server_down(now, server);
-        let site = &mut self.servers[server];
-        site.lifecycle.stop(now);
-        site.unreachable_peers.clear();
-        site.calls_awaiting_space.clear();
-        site.renderer.clear(now);
+        let host = &mut self.servers[server];
+        host.lifecycle.stop(now);
+        host.unreachable_peers.clear();
+        host.calls_awaiting_space.clear();
+        host.renderer.clear(now);
         self.cancel_rendering(server);
         // The station drops its calls and forgets its timers, reservations and partial documents.
         self.dispatch_event(server, station::Event::Stopped);
@@ -390,9 +390,9 @@ impl Core<'_, '_> {
             self.emit(&TraceEvent::RunsAgain { server, after });
         }
         self.start_turnarounds_after_restart(server);
-        let site = &self.servers[server];
-        let draining = site.lifecycle.is_draining();
-        let congested = self.lans.model().is_congested(site.config.lan());
+        let host = &self.servers[server];
+        let draining = host.lifecycle.is_draining();
+        let congested = self.lans.model().is_congested(host.config.lan());
         self.dispatch_event(server, station::Event::Restarted { congested, draining });
         self.offer_capacity(server);
     }

@@ -105,10 +105,10 @@ use telephony::Telephony;
 /// An entry in the event queue. Holds only IDs.
 #[derive(Clone, Copy, Debug)]
 enum SimEvent {
-    /// The next batch of jobs arrives from a traffic source, called a flow here.
-    Arrival { flow: u32 },
+    /// The next batch of jobs arrives from a traffic source.
+    Arrival { source: u32 },
     /// A further job of a batch with `batch-spacing` arrives.
-    SpacedArrival { flow: u32 },
+    SpacedArrival { source: u32 },
     /// A wake-up requested by the LAN model.
     Lan(LanEvent),
     /// The background traffic on a LAN enters its next stage.
@@ -550,8 +550,8 @@ impl Core<'_, '_> {
             SimEvent::Fault { .. } if self.context.now > self.faults_until => {}
             SimEvent::Drain { drain, .. }
                 if self.context.scenario.drains[drain as usize].at > self.faults_until => {}
-            SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
-            SimEvent::SpacedArrival { flow } => self.generate_document(flow),
+            SimEvent::Arrival { source } => self.on_source_arrival(source),
+            SimEvent::SpacedArrival { source } => self.generate_document(source),
             SimEvent::Lan(event) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
                     lans.handle(now, event, sink);
@@ -756,7 +756,7 @@ impl Core<'_, '_> {
 /// Builds the servers with their nodes, and the scheduler of their heartbeats.
 fn build_servers<'s>(scenario: &'s Scenario, policy: &Policy) -> (Servers<'s>, HeartbeatScheduler) {
     let peers = PeerTopology::new(scenario);
-    let setups = servers::site::node_setups(scenario, policy, &peers);
+    let setups = servers::host::node_setups(scenario, policy, &peers);
     let nodes = build_nodes(scenario, policy, &setups);
     // Heartbeats can be batched only if every server declares the heartbeat it would send.
     let are_heartbeats_predictable =
@@ -779,7 +779,7 @@ fn build_servers<'s>(scenario: &'s Scenario, policy: &Policy) -> (Servers<'s>, H
 /// the ideal pool, where one dispatcher controls all servers.
 pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> DynNode {
     let policy = scenario.configured_policy();
-    let setups = servers::site::node_setups(scenario, &policy, &PeerTopology::new(scenario));
+    let setups = servers::host::node_setups(scenario, &policy, &PeerTopology::new(scenario));
     build_nodes(scenario, &policy, &setups).swap_remove(server.index())
 }
 
@@ -789,8 +789,8 @@ pub(crate) fn negotiated_encoding(
     server: ServerId,
     facsimile: FacsimileId,
 ) -> Coding {
-    let server = servers::site::server_capabilities(&scenario.servers[server.index()]);
-    let facsimile = servers::site::facsimile_capabilities(&scenario.facsimiles[facsimile.index()]);
+    let server = servers::host::server_capabilities(&scenario.servers[server.index()]);
+    let facsimile = servers::host::facsimile_capabilities(&scenario.facsimiles[facsimile.index()]);
     negotiate(server, facsimile).coding
 }
 

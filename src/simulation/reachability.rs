@@ -18,7 +18,7 @@ use std::cmp::Reverse;
 
 use super::call_loads::{self, CallLoad, overflow_fraction};
 use super::server_choice::SeenState;
-use super::servers::site;
+use super::servers::host;
 use crate::base::ids::{ClientId, LanId, Part, ServerId, TrunkId};
 use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::base::units::{Span, Time};
@@ -139,7 +139,7 @@ impl<'s> ServiceModel<'s> {
             faxless_trunks: scenario.faxless_trunks(),
             volumes,
             outbound_lifetime,
-            lans: scenario.sites().iter().map(|site| site.lan.id()).collect(),
+            lans: scenario.hosts().iter().map(|host| host.lan.id()).collect(),
             detection: Detection::new(scenario),
             topology: PeerTopology::new(scenario),
             peers: vec![OnceCell::new(); scenario.servers.len()],
@@ -307,8 +307,8 @@ impl<'s> ServiceModel<'s> {
 
     fn setup(&self, server: ServerId) -> &ServerSetup {
         self.setups[server.index()].get_or_init(|| {
-            let peers = site::known_peers(server, self.scenario, &self.assumptions, &self.topology);
-            site::node_setup(server, peers, self.scenario)
+            let peers = host::known_peers(server, self.scenario, &self.assumptions, &self.topology);
+            host::node_setup(server, peers, self.scenario)
         })
     }
 

@@ -92,7 +92,7 @@ impl Recorder<'_> {
     pub(crate) fn emit_duration(&mut self, job: &Job, event: &TraceEvent) {
         if job.counted {
             let deferral = job.due.since(job.arrived);
-            self.emit_annotation(&Annotation::TimedFax { flow: job.flow, deferral });
+            self.emit_annotation(&Annotation::TimedFax { source: job.source, deferral });
             self.emit(event);
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use super::servers::site;
+use super::servers::host;
 use crate::base::ids::Part;
 use crate::models::network::lan::PathTable;
 use crate::scenario::Scenario;
@@ -30,9 +30,9 @@ impl<'s> Routes<'s> {
         if tables.len() == MAX_KEPT_TABLES {
             tables.pop_last();
         }
-        let lans: Vec<_> = self.scenario.lans.iter().map(|lan| site::lan_config(lan)).collect();
+        let lans: Vec<_> = self.scenario.lans.iter().map(|lan| host::lan_config(lan)).collect();
         let bridges: Vec<_> =
-            self.scenario.bridges.iter().map(|bridge| site::bridge_config(bridge)).collect();
+            self.scenario.bridges.iter().map(|bridge| host::bridge_config(bridge)).collect();
         let table = Arc::new(PathTable::avoiding(&lans, &bridges, parts));
         tables.insert(parts.to_vec(), Arc::clone(&table));
         table

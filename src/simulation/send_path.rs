@@ -2,7 +2,7 @@
 //! result. The fax goes from a client through a server to a facsimile (a remote fax
 //! machine).
 //!
-//! 1. `on_flow_arrival` creates the job, and `start_submission` ends in `Input::Received`.
+//! 1. `on_source_arrival` creates the job, and `start_submission` ends in `Input::Received`.
 //! 2. `Output::Code` leads to `start_encoding` and `Input::Coded`.
 //! 3. `Output::Dial` leads to `call_facsimile`, and `on_call_step` drives the T.30 phases. The ledger
 //!    records the delivery, and `Input::CallEnded` follows.
@@ -19,7 +19,7 @@ use super::faxes::jobs::{Circulation, Direction, Outcome, SubmissionState};
 use super::lans::sessions::Payload;
 use super::observer::{Departure, TraceEvent};
 use super::server_choice::ServerChoice;
-use super::servers::site;
+use super::servers::host;
 use super::telephony::batches::{Batch, open_batch};
 use super::telephony::calls::{
     Call, CallKind, CallStage, ChannelSource, FarEndResponse, RemoteEnd,
@@ -270,8 +270,8 @@ impl Core<'_, '_> {
     /// Handles a dial that did not take place. If the fax has not expired and a line was idle,
     /// tries to route the call over the trunks anyway, so that a full trunk counts it as blocked.
     pub(super) fn on_not_dialled(&mut self, server: ServerId, job: JobId, is_overdue: bool) {
-        let site = &self.servers[server];
-        if !is_overdue && site.can_call() && site.lines.idle_for_dials() > 0 {
+        let host = &self.servers[server];
+        if !is_overdue && host.can_call() && host.lines.idle_for_dials() > 0 {
             self.route_call(server, ChannelUse::Outgoing, job);
         }
         self.faxes.get_mut(job).was_queued = true;
@@ -318,9 +318,9 @@ impl Core<'_, '_> {
             && let Some(ready_at) = fax.ready_at
         {
             let counted = fax.counted;
-            let flow = fax.flow;
+            let source = fax.source;
             let waited = self.context.now.since(ready_at);
-            self.emit_if_counted(counted, TraceEvent::FirstDialled { flow, waited });
+            self.emit_if_counted(counted, TraceEvent::FirstDialled { source, waited });
         }
         let fax = self.faxes.get_mut(job);
         (fax.dials, fax.was_queued, fax.has_found_no_channel) = (fax.dials + 1, false, false);
@@ -334,7 +334,7 @@ impl Core<'_, '_> {
         let spec = &self.context.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
         let best = negotiate(
             self.servers[server].config.capabilities(),
-            site::facsimile_capabilities(spec),
+            host::facsimile_capabilities(spec),
         );
         self.retry_modem(server, job)
             .map_or(best, |modem| negotiate(best, Capabilities { modem, ..best }))

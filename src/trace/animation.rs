@@ -96,7 +96,7 @@ fn record<'s>(
     job: Option<JobId>,
 ) -> Result<Option<Recording<'s>>, TraceError> {
     let scenario = run.scenario;
-    if scenario.sites().len() > MAX_DRAWN_SERVERS {
+    if scenario.hosts().len() > MAX_DRAWN_SERVERS {
         return Ok(None);
     }
     let recorder = RefCell::new(AnimationRecorder::new(scenario, job));
@@ -136,15 +136,15 @@ struct InFlight {
 
 impl<'s> AnimationRecorder<'s> {
     fn new(scenario: &'s Scenario, job: Option<JobId>) -> Self {
-        // The sites are the servers, plus the shared queue if there is one.
-        let sites = scenario.sites();
-        let server_count = sites.len();
-        let servers = sites.into_iter().map(|site| MapServer {
-            lan: site.lan.id().index(),
-            lines: site.lines,
-            disk: site.disk.get(),
-            low_water: site.low_water.get(),
-            name: site.name.into(),
+        // The hosts are the servers, plus the shared queue if there is one.
+        let hosts = scenario.hosts();
+        let server_count = hosts.len();
+        let servers = hosts.into_iter().map(|host| MapServer {
+            lan: host.lan.id().index(),
+            lines: host.lines,
+            disk: host.disk.get(),
+            low_water: host.low_water.get(),
+            name: host.name.into(),
         });
         let clients = scenario.clients.iter().map(|it| (&*it.name, it.lan.id().index()));
         let bridges = scenario.bridges.iter().map(|bridge| {

@@ -81,8 +81,8 @@ impl<W: Write> EventWriter<'_, W> {
     /// Writes the metadata events that name processes and tracks.
     fn write_metadata(&mut self) -> io::Result<()> {
         let scenario = self.scenario;
-        let sites = scenario.sites();
-        let servers = (0..sites.len()).map(|index| Node::Server(index.into()));
+        let hosts = scenario.hosts();
+        let servers = (0..hosts.len()).map(|index| Node::Server(index.into()));
         let clients = (0..scenario.clients.len()).map(|index| Node::Client(index.into()));
         let facsimiles = (0..scenario.facsimiles.len()).map(|index| Node::Facsimile(index.into()));
         let metadata_event = |kind: &str, pid: u32, tid: u32, label: &str| json!({ "ph": "M", "name": kind, "pid": pid, "tid": tid, "args": { "name": label } });
@@ -108,8 +108,8 @@ impl<W: Write> EventWriter<'_, W> {
             MESSAGE_TRACK,
             if has_pstn_faults { "LANs, bridges and PSTN" } else { "LANs and bridges" },
         ))?;
-        for (server, site) in sites.iter().enumerate() {
-            for line in 1..=site.lines {
+        for (server, host) in hosts.iter().enumerate() {
+            for line in 1..=host.lines {
                 let pid = process_id(Node::Server(server.into()));
                 self.write_event(&metadata_event(
                     "thread_name",

@@ -104,7 +104,7 @@ impl<'s> Participants<'s> {
         for (index, client) in self.scenario.clients.iter().enumerate() {
             nodes.push((Node::Client(index.into()), client.lan.id()));
         }
-        for (index, server) in self.scenario.sites().iter().enumerate() {
+        for (index, server) in self.scenario.hosts().iter().enumerate() {
             nodes.push((Node::Server(index.into()), server.lan.id()));
         }
         nodes.retain(|&(node, node_lan)| node_lan == lan && self.contains(node));
@@ -125,7 +125,7 @@ impl<'s> Participants<'s> {
 /// Returns the names of all nodes in `scenario`, in lifeline order.
 pub(super) fn names_in_column_order(scenario: &Scenario) -> impl Iterator<Item = String> {
     let clients = scenario.clients.iter().map(|node| node.name.clone());
-    let servers = scenario.sites().into_iter().map(|node| node.name.clone());
+    let servers = scenario.hosts().into_iter().map(|node| node.name.clone());
     let facsimiles = scenario.facsimiles.iter().map(|node| node.name.clone());
     clients.chain(servers).chain(facsimiles)
 }
@@ -137,11 +137,11 @@ pub(super) fn max_name_width(scenario: &Scenario) -> usize {
 
 /// Says what kind of node each of `names` is.
 pub(super) fn roles(scenario: &Scenario, names: &[String]) -> Vec<&'static str> {
-    let sites = scenario.sites();
+    let hosts = scenario.hosts();
     let mut roles = CompactMap::new();
-    for (index, site) in sites.iter().enumerate() {
+    for (index, host) in hosts.iter().enumerate() {
         roles.insert(
-            &site.name,
+            &host.name,
             if index < scenario.servers.len() { "fax server" } else { "shared queue" },
         );
     }

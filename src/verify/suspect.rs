@@ -196,9 +196,9 @@ impl SuspectFinder {
 impl Observer for SuspectFinder {
     fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         if matches!(self.criterion, Criterion::FirstLate)
-            && self.matches_filter(job.direction, job.flow)
+            && self.matches_filter(job.direction, job.source)
             && let Some((HarmKind::Late, _)) =
-                classify_harm(job, breakdown, self.late_limits.of(job.flow))
+                classify_harm(job, breakdown, self.late_limits.of(job.source))
         {
             self.consider(Span::ZERO, job.job);
         }
@@ -212,7 +212,7 @@ impl Observer for SuspectFinder {
             }
             _ => return,
         };
-        if self.matches_filter(job.direction, job.flow) {
+        if self.matches_filter(job.direction, job.source) {
             self.consider(span, job.job);
         }
     }
@@ -225,7 +225,7 @@ impl Observer for SuspectFinder {
                 }
             }
             (_, TraceEvent::Settled(settlement))
-                if self.matches_filter(settlement.direction, settlement.flow) =>
+                if self.matches_filter(settlement.direction, settlement.source) =>
             {
                 self.on_settlement(now, settlement);
             }

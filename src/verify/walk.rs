@@ -181,7 +181,7 @@ pub fn run_to_quiescence(world: &mut World, log: &mut Vec<Action>) -> Result<(),
     world.set_budget(SETTLE_BUDGET);
     world.cancel_pending_crash();
     repair_all(world, log)?;
-    if world.sites().iter().any(|site| site.is_up() && site.draining) {
+    if world.hosts().iter().any(|host| host.is_up() && host.draining) {
         for _ in 0..DRAIN_ROUNDS {
             run_until_idle(world, log)?;
             fire_timers(world, log)?;
@@ -229,11 +229,11 @@ fn fire_timers(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation
 /// heartbeats arrive in time.
 fn fire_due_timers(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     let armed = |id: ServerId| {
-        world.sites()[id.index()].station.volatile.timers.keys().map(move |&it| (id, it))
+        world.hosts()[id.index()].station.volatile.timers.keys().map(move |&it| (id, it))
     };
     let timers: Vec<(ServerId, Timer)> = servers(world).flat_map(armed).collect();
     for (id, timer) in timers {
-        let is_up = |peer: ServerId| world.sites()[peer.index()].is_up();
+        let is_up = |peer: ServerId| world.hosts()[peer.index()].is_up();
         if !matches!(timer, Timer::Silence(peer) if is_up(peer)) {
             apply_and_check(world, log, Action::Elapse(id, timer))?;
             run_until_idle(world, log)?;
@@ -264,7 +264,7 @@ const fn is_retried(action: &Action) -> bool {
 }
 
 fn servers(world: &World) -> impl Iterator<Item = ServerId> + use<> {
-    (0..world.sites().len()).map(ServerId::from)
+    (0..world.hosts().len()).map(ServerId::from)
 }
 
 /// If `action` is enabled, applies it, logs it and checks the safety invariants. Otherwise does
@@ -287,7 +287,7 @@ fn repair_all(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation>
         for part in [Part::Disk, Part::Modem, Part::Imaging] {
             apply_and_check(world, log, Action::Repair(id, part))?;
         }
-        if world.sites()[id.index()].state != RunState::Gone {
+        if world.hosts()[id.index()].state != RunState::Gone {
             apply_and_check(world, log, Action::Restart(id))?;
         }
         apply_and_check(world, log, Action::Congest(id, false))?;

@@ -225,7 +225,7 @@ impl Live {
             (Exit::CheckFailed, format!("an invariant is violated: {violation}"))
         });
         Ok(LiveOutcome {
-            servers: scenario.sites().len(),
+            servers: scenario.hosts().len(),
             stats,
             failure: divergence.or(invariant_failure),
             max_lag,
@@ -280,7 +280,7 @@ impl Live {
         }
         run.check_limits()?;
         // The `sites` of a scenario are its servers, plus the shared queue if there is one.
-        let servers = (0..scenario.sites().len()).map(ServerId::from);
+        let servers = (0..scenario.hosts().len()).map(ServerId::from);
         let jobs: Vec<JobId> = run.jobs().map(|job| job.id).collect();
         let pairs = servers.flat_map(|server| jobs.iter().map(move |&job| (server, job)));
         let stored_jobs: CompactSet<_> =
@@ -295,9 +295,9 @@ impl Live {
     /// Runs once for each output of each server, killing that server just before that output.
     fn sweep(&self, loaded: &LoadedScenario) -> Result<(), Failure> {
         let scenario = &loaded.scenario;
-        let mut output_counts = OutputCounter(vec![0; scenario.sites().len()]);
+        let mut output_counts = OutputCounter(vec![0; scenario.hosts().len()]);
         runner::observe(scenario, &mut output_counts, &|| true)?;
-        let kill_ranges: Vec<_> = (0..scenario.sites().len())
+        let kill_ranges: Vec<_> = (0..scenario.hosts().len())
             .flat_map(|server| {
                 let name = scenario.server_name(server.into()).to_owned();
                 let kill_at = move |output_number| KillRange {
@@ -431,7 +431,7 @@ impl std::fmt::Display for LiveOutcome {
 
 /// Runs as one server process. `serve` holds the server's index and its folder.
 fn run_server(scenario: &Scenario, serve: &[String]) -> Result<(), Failure> {
-    let server = serve[0].parse().ok().filter(|&id: &u32| (id as usize) < scenario.sites().len());
+    let server = serve[0].parse().ok().filter(|&id: &u32| (id as usize) < scenario.hosts().len());
     let Some(server) = server.map(ServerId) else {
         return Err(Failure::new(Exit::Usage, "there is no such server"));
     };
@@ -461,7 +461,7 @@ fn check_supported(scenario: &Scenario) -> Result<(), Failure> {
 
 /// Fails unless `name` is a server of the scenario.
 fn check_server_name(scenario: &Scenario, name: &str) -> Result<(), Failure> {
-    let names = (0..scenario.sites().len()).map(|server| scenario.server_name(server.into()));
+    let names = (0..scenario.hosts().len()).map(|server| scenario.server_name(server.into()));
     let names: Vec<_> = names.collect();
     if names.contains(&name) {
         return Ok(());

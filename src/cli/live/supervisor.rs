@@ -151,7 +151,7 @@ impl<'a> Supervisor<'a> {
         let resolutions = scenario.documents.iter().map(|document| document.resolution).collect();
         let port_directory = PortDirectory::default();
         let exchange_port = exchange::spawn(&port_directory)?;
-        let servers = (0..scenario.sites().len()).map(|_| SupervisedServer::default()).collect();
+        let servers = (0..scenario.hosts().len()).map(|_| SupervisedServer::default()).collect();
         let mut supervisor = Self {
             scenario,
             folder,

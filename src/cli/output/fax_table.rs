@@ -126,7 +126,7 @@ impl<'s> FaxTable<'s> {
         let scenario = self.scenario;
         let client = &scenario.clients[fax.client.index()];
         let part_path = |part| scenario.component(part).path();
-        let harm = classify_harm(fax, breakdown, scenario.late_limit(fax.flow));
+        let harm = classify_harm(fax, breakdown, scenario.late_limit(fax.source));
         let is_for_client = fax.direction != Direction::Outgoing;
         let (outcome, finished) = match fax.outcome {
             Some(Outcome::Delivered) if is_for_client => ("delivered", fax.stored),
@@ -150,7 +150,7 @@ impl<'s> FaxTable<'s> {
         let delivery = finished.filter(|_| has_arrived).map(|time| time.since(fax.arrived));
         FaxRow {
             fax: fax.job.0,
-            source: &scenario.traffic[fax.flow as usize].name,
+            source: &scenario.traffic[fax.source as usize].name,
             direction: fax.direction.name(),
             client: &client.name,
             pages: fax.pages,

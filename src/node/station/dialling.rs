@@ -44,7 +44,7 @@ impl<W: Environment> EventContext<'_, W> {
         // A reservation does not guarantee an idle line, because the line may have failed since.
         let has_line = may_try
             && (self.take_reserved_line(job) && idle_lines > 0
-                || idle_lines > self.state.volatile.promises.lines());
+                || idle_lines > self.state.volatile.reservations.lines());
         if has_line {
             self.state.destinations.start_call(to);
             self.emit(StationEffect::PlaceCall(job, to));
@@ -62,7 +62,7 @@ impl<W: Environment> EventContext<'_, W> {
     /// Consumes the reservation of a line for sending the job's document. Returns whether there was
     /// one.
     fn take_reserved_line(&mut self, job: JobId) -> bool {
-        let reservations = &mut self.state.volatile.promises;
+        let reservations = &mut self.state.volatile.reservations;
         let was_reserved = reservations.lines() > 0 && reservations.use_line_to_dial(job);
         if was_reserved {
             self.emit(StationEffect::UsageChanged(job));
@@ -78,7 +78,7 @@ impl<W: Environment> EventContext<'_, W> {
     }
 
     pub(super) fn on_peer_call_answered(&mut self, requester: ServerId, job: JobId) {
-        self.state.volatile.promises.use_line_to_be_called(requester, job);
+        self.state.volatile.reservations.use_line_to_be_called(requester, job);
         self.emit(StationEffect::UsageChanged(job));
     }
 
@@ -163,7 +163,7 @@ impl<W: Environment> EventContext<'_, W> {
 
     /// Returns the number of lines that are idle, unreserved and have a trunk channel.
     pub(super) fn spare_lines(&self) -> u32 {
-        let spare = self.env.idle_lines().saturating_sub(self.state.volatile.promises.lines());
+        let spare = self.env.idle_lines().saturating_sub(self.state.volatile.reservations.lines());
         spare.min(self.env.idle_channels())
     }
 

@@ -242,7 +242,7 @@ impl<K, H> Station<K, H> {
     pub(crate) fn remap_servers(&mut self, map_id: &impl Fn(ServerId) -> ServerId) {
         let ServerState { disk, volatile, destinations, .. } = &mut self.state;
         *disk = disk.renamed(map_id);
-        volatile.promises = volatile.promises.renamed(map_id);
+        volatile.reservations = volatile.reservations.renamed(map_id);
         destinations.waiters_mut().for_each(|(server, _)| *server = map_id(*server));
         self.map_timers(|timer| timer.with_servers_mapped(map_id));
     }

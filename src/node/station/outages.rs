@@ -25,8 +25,8 @@ impl<W: Environment> EventContext<'_, W> {
         for (key, _) in lost_state.timers.into_values() {
             self.emit(StationEffect::CancelTimer(key));
         }
-        lost_state.promises.release_space(&mut self.state.disk);
-        for (_, job, _) in lost_state.promises.all() {
+        lost_state.reservations.release_space(&mut self.state.disk);
+        for (_, job, _) in lost_state.reservations.all() {
             self.emit(StationEffect::UsageChanged(job));
         }
         self.emit(StationEffect::DropAllCalls(CallEnd::Broken));
@@ -58,7 +58,7 @@ impl<W: Environment> EventContext<'_, W> {
             self.emit(StationEffect::Lost(job));
             self.emit(StationEffect::UsageChanged(job));
         }
-        for job in self.state.volatile.promises.drop_space() {
+        for job in self.state.volatile.reservations.drop_space() {
             self.emit(StationEffect::UsageChanged(job));
         }
         self.report_lost_documents();

@@ -200,7 +200,7 @@ fn reserved_line_is_unavailable_to_other_jobs() {
         fixture.execute(Output::Dial { job: JOB, to: FAX }),
         [StationEffect::PlaceCall(JOB, FAX)]
     );
-    assert_eq!(fixture.station.volatile.promises.lines(), 0);
+    assert_eq!(fixture.station.volatile.reservations.lines(), 0);
 }
 
 #[test]
@@ -412,6 +412,6 @@ fn remapping_covers_queues_reservations_and_timers() {
         fixture.station.destinations.jobs_where(|(dialler, ())| *dialler == PEER),
         [OTHER_JOB]
     );
-    assert_eq!(fixture.station.volatile.promises.line_to_dial(JobId(3)), Some(LOCAL));
+    assert_eq!(fixture.station.volatile.reservations.line_to_dial(JobId(3)), Some(LOCAL));
     assert!(fixture.station.volatile.timers.contains_key(&Timer::Silence(LOCAL)));
 }

@@ -13,7 +13,7 @@ use crate::protocol::{Mutant, RequestTopic, Timer};
 #[non_exhaustive]
 pub(crate) struct VolatileState<K = ()> {
     /// Reservations for peers.
-    pub promises: Reservations,
+    pub reservations: Reservations,
     /// Armed timers.
     pub timers: BTreeMap<Timer, K>,
     /// A deliberately injected bug, used only to test the invariant checks.
@@ -33,7 +33,7 @@ impl<K> VolatileState<K> {
     /// Creates an empty state. `mutant` is a bug to inject.
     pub(crate) fn with_mutant(mutant: Option<Mutant>) -> Self {
         let (reservations, timers) = Default::default();
-        Self { promises: reservations, timers, mutant, drop_next_timer: false }
+        Self { reservations, timers, mutant, drop_next_timer: false }
     }
 
     /// Clears the state, as a crash does, and returns the previous contents. An injected bug may
@@ -43,7 +43,7 @@ impl<K> VolatileState<K> {
         let mut before = std::mem::replace(self, Self::with_mutant(self.mutant));
         match self.mutant {
             Some(Mutant::PromiseOutlivesStop) => {
-                self.promises = std::mem::take(&mut before.promises);
+                self.reservations = std::mem::take(&mut before.reservations);
             }
             Some(Mutant::TimerLostAtRestart) => self.drop_next_timer = true,
             _ => {}
@@ -60,7 +60,8 @@ impl<K> VolatileState<K> {
         (requester, job): (ServerId, JobId),
         topic: RequestTopic,
     ) -> Reservation {
-        let previous = self.promises.change(requester, job, |reservation| reservation.renew(topic));
+        let previous =
+            self.reservations.change(requester, job, |reservation| reservation.renew(topic));
         if previous.room > Bytes::ZERO {
             disk.release_reservation(job, requester);
         }
@@ -79,7 +80,7 @@ impl<K> VolatileState<K> {
         if space > Bytes::ZERO {
             disk.reserve(job, requester, space);
         }
-        self.promises.change(requester, job, |reservation| reservation.add(topic, space, line));
+        self.reservations.change(requester, job, |reservation| reservation.add(topic, space, line));
     }
 
     /// Releases the whole reservation for a job of `requester`, and returns it.
@@ -89,7 +90,7 @@ impl<K> VolatileState<K> {
         (requester, job): (ServerId, JobId),
     ) -> Reservation {
         disk.release_reservation(job, requester);
-        self.promises.change(requester, job, std::mem::take)
+        self.reservations.change(requester, job, std::mem::take)
     }
 
     /// Records that another `bytes` of `document` have arrived. The data uses up the document's
@@ -109,7 +110,7 @@ impl<K> VolatileState<K> {
     fn sync_reserved_space(&mut self, disk: &Disk, (job, from): IncomingKey) {
         if let Some(from) = from {
             let remaining = disk.reserved_for(job, from);
-            self.promises.change(from, job, |reservation| {
+            self.reservations.change(from, job, |reservation| {
                 reservation.room = reservation.room.min(remaining);
             });
         }
@@ -127,7 +128,7 @@ impl<K> VolatileState<K> {
     /// are idle and not reserved, unless an injected bug adds the reserved ones.
     pub(crate) fn reservable_lines(&self, spare_lines: u32) -> u32 {
         match self.mutant {
-            Some(Mutant::LinePromisedTwice) => spare_lines + self.promises.lines(),
+            Some(Mutant::LinePromisedTwice) => spare_lines + self.reservations.lines(),
             _ => spare_lines,
         }
     }

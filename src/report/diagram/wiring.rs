@@ -106,7 +106,7 @@ impl Wiring {
             }
         }
         let servers = wiring.elements.len();
-        for (index, site) in scenario.sites().iter().enumerate() {
+        for (index, site) in scenario.hosts().iter().enumerate() {
             let element = match scenario.servers.get(index) {
                 Some(server) => wiring.add(Kind::Server, &site.name, Some(server.lines)),
                 None => wiring.add(Kind::Queue, &site.name, None),

@@ -66,16 +66,16 @@ impl Traffic {
 }
 
 impl Scenario {
-    /// Returns the time after which a fax of the source at index `flow` is late.
-    pub(crate) fn late_limit(&self, flow: u32) -> Span {
-        self.traffic[flow as usize].deadline.unwrap_or(self.late_after)
+    /// Returns the time after which a fax of the source at index `source` is late.
+    pub(crate) fn late_limit(&self, source: u32) -> Span {
+        self.traffic[source as usize].deadline.unwrap_or(self.late_after)
     }
 
     pub(crate) fn late_limits(&self) -> LateLimits {
         let mut limits = LateLimits { late_after: self.late_after, deadlines: Vec::new() };
-        for (flow, traffic) in (0..).zip(&self.traffic) {
+        for (source, traffic) in (0..).zip(&self.traffic) {
             if let Some(deadline) = traffic.deadline.filter(|_| traffic.active) {
-                limits.deadlines.push((flow, traffic.name.clone(), deadline));
+                limits.deadlines.push((source, traffic.name.clone(), deadline));
             }
         }
         limits

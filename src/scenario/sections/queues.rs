@@ -77,19 +77,19 @@ impl Scenario {
         }
     }
 
-    /// Returns the sites to simulate: all servers, followed by the shared queue if the policy uses
+    /// Returns the hosts to simulate: all servers, followed by the shared queue if the policy uses
     /// one. The queue is described as a server without lines.
-    pub(crate) fn sites(&self) -> Vec<Named<ServerSpec>> {
-        let mut sites = self.servers.clone();
+    pub(crate) fn hosts(&self) -> Vec<Named<ServerSpec>> {
+        let mut hosts = self.servers.clone();
         if self.policy_named(self.policy).is_some_and(|policy| policy.have_queue()) {
-            sites.extend(self.queue_as_server());
+            hosts.extend(self.queue_as_server());
         }
-        sites
+        hosts
     }
 
     /// Returns the LAN of the shared queue, if the policy has one.
     pub(crate) fn queue_lan(&self) -> Option<LanId> {
-        self.sites().get(self.queue_id().index()).map(|queue| queue.lan.id())
+        self.hosts().get(self.queue_id().index()).map(|queue| queue.lan.id())
     }
 
     /// Describes the queue as a server without lines, or returns `None` if there is no queue.

@@ -133,7 +133,7 @@ fn full_scenario_is_parsed() {
     assert_eq!((queue.name.as_str(), queue.disk), ("store", Some(Bytes::new(40 << 20))));
     let queue_node = scenario.queue_id();
     assert_eq!(scenario.server_name(queue_node), "store");
-    assert_eq!(scenario.sites().len(), 2, "the policy has no queue");
+    assert_eq!(scenario.hosts().len(), 2, "the policy has no queue");
     assert_eq!(scenario.load_balancers[0].name, "ward");
     assert_eq!(client.read_after, Distribution::Lognormal { mean: 300.0, cv: 0.5 });
     assert_eq!(scenario.facsimiles[0].coding, Coding::Mmr);
@@ -147,8 +147,8 @@ fn shared_queue_policy_gets_a_default_queue() {
     let text = template();
     let overrides = Overrides { seed: None, set: vec!["policy=shared-queue".to_owned()] };
     let scenario = parse("office.toml", text, &overrides).unwrap().scenario;
-    let sites = scenario.sites();
-    let (queue, servers) = sites.split_last().unwrap();
+    let hosts = scenario.hosts();
+    let (queue, servers) = hosts.split_last().unwrap();
     assert_eq!(servers, scenario.servers);
     assert_eq!((queue.name.as_str(), queue.lines), ("queue", 0));
     assert_eq!(queue.lan, servers[0].lan);

@@ -107,8 +107,8 @@ impl Accounts<'_, '_> {
         else {
             return;
         };
-        let site = &self.servers[server];
-        let is_saturated = site.lines.spare() == 0 || self.telephony.trunks_are_full(server, 1);
+        let host = &self.servers[server];
+        let is_saturated = host.lines.spare() == 0 || self.telephony.trunks_are_full(server, 1);
         if !is_saturated && postponed_for < MIN_NOTICEABLE_DELAY {
             return;
         }
@@ -119,9 +119,9 @@ impl Accounts<'_, '_> {
         let lost_work_seconds = downtime.saturating_sub(earlier_downtime).as_secs_f64()
             * relative_capacity(self.context.scenario, part, server);
         let busy_lines = if self.backlogs.has_common_queue {
-            self.servers.iter().map(|site| site.lines.busy()).sum()
+            self.servers.iter().map(|host| host.lines.busy()).sum()
         } else {
-            site.lines.busy()
+            host.lines.busy()
         };
         let added_seconds = holding_time.as_secs_f64() * fraction / f64::from(busy_lines.max(1));
         let added = Span::from_secs_f64(added_seconds);

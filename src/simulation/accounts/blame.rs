@@ -68,13 +68,13 @@ impl Blame<'_, '_> {
 
     /// Returns the failed part that prevents `server` from making or receiving any call.
     pub(crate) fn failure_to_call(&self, server: ServerId) -> Option<Part> {
-        let site = &self.servers[server];
-        if !site.is_responsive() {
+        let host = &self.servers[server];
+        if !host.is_responsive() {
             Some(Part::Server(server))
-        } else if !site.can_call() {
+        } else if !host.can_call() {
             // The server's fax board.
             Some(Part::Modem(server))
-        } else if site.lines.in_service() == 0 || site.lines.idle() + site.lines.busy() == 0 {
+        } else if host.lines.in_service() == 0 || host.lines.idle() + host.lines.busy() == 0 {
             self.outages.failed_lines(server)
         } else {
             let trunks = self.telephony.trunks();

@@ -122,7 +122,7 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
         outcome: job.outcome,
         dials: job.dials,
         has_result: job.has_result,
-        flow: job.flow,
+        source: job.source,
         blocked: job.outcome == Some(Outcome::Rejected)
             || job.reports.last() == Some(&CallResult::NoLine),
         coded: job.ready_at,
@@ -159,7 +159,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, scenario: &Scenario) -> La
     let (failed_part, saturated_part) = if is_delivered_or_in_flight {
         let delays = || {
             spent_until_destination.unwrap_or(spent).times_explaining_lateness(
-                job.due.since(job.arrived) + scenario.late_limit(job.flow),
+                job.due.since(job.arrived) + scenario.late_limit(job.source),
             )
         };
         let is_affected = outage.is_some() || job.attribution.affected_by.is_some();
@@ -200,9 +200,9 @@ impl Accounts<'_, '_> {
         if outcome != Outcome::Delivered {
             self.attribute_failure(id, outcome);
         }
-        let &Job { counted, flow, .. } = self.faxes.get(id);
+        let &Job { counted, source, .. } = self.faxes.get(id);
         self.faxes.stats.record(self.context.now, counted, Some(outcome));
-        self.faxes.schedule_after_think_time(self.context, flow);
+        self.faxes.schedule_after_think_time(self.context, source);
         let job = self.faxes.get_mut(id);
         job.outcome = Some(outcome);
         let breakdown = latency_breakdown(job, self.context.now, self.context.scenario);
@@ -386,7 +386,7 @@ impl Accounts<'_, '_> {
         // each enters the system only when the document is forwarded to its recipient.
         job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
         job.is_offered = true;
-        let &mut Job { counted, direction, flow: source, .. } = job;
+        let &mut Job { counted, direction, source, .. } = job;
         if self.outage_book.has_ongoing() && counted {
             self.reborrow().record_offer_in_outage(id);
         }

@@ -257,7 +257,7 @@ impl OpenAccount {
             account.longest_delay = account.longest_delay.max(delay(breakdown, &breakdown.spent));
         }
         let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
-        let allowed = job.due.since(job.arrived) + scenario.late_limit(job.flow);
+        let allowed = job.due.since(job.arrived) + scenario.late_limit(job.source);
         let without_outage = spent.total().saturating_sub(delay(breakdown, spent));
         account.late += u64::from(without_outage <= allowed && allowed < spent.total());
     }

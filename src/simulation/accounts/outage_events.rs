@@ -90,12 +90,12 @@ impl Accounts<'_, '_> {
     /// Returns whether a working server has a line that it keeps neither for callers nor for its own clients.
     fn has_line_for_new_fax(&self) -> bool {
         (0..self.context.scenario.servers.len()).map(ServerId::from).any(|server| {
-            let site = &self.servers[server];
-            site.lines.spare() > site.config.own_lines()
-                && !site.has_only_last_line()
+            let host = &self.servers[server];
+            host.lines.spare() > host.config.own_lines()
+                && !host.has_only_last_line()
                 && self.telephony.trunks().idle_channels(server) > 0
                 && !self.servers.is_idle_standby(server)
-                && !site.renderer.is_failed()
+                && !host.renderer.is_failed()
                 && self.outages.part_if_down(Part::Disk(server)).is_none()
                 && self.blame().failure_to_call(server).is_none()
         })

@@ -110,14 +110,14 @@ impl Core<'_, '_> {
     /// (`mirrored`) do not count as work, nor do received faxes that stay available when the server
     /// stops (`safe`).
     fn is_server_empty(&self, server: ServerId) -> bool {
-        let site = &self.servers[server];
+        let host = &self.servers[server];
         let view = self.servers.node(server).view_of(server);
-        site.is_responsive()
+        host.is_responsive()
             && view.jobs == view.mirrored + view.safe
             // `promised` counts the reservations that the server holds for its peers.
             && view.promised == 0
             // Probe calls may never cease, and carry nothing.
-            && site.lines.busy() as usize <= self.telephony.probe_calls_at(server)
+            && host.lines.busy() as usize <= self.telephony.probe_calls_at(server)
             && !self.lans.sessions().has_job_transfers(server)
     }
 }

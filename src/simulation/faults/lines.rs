@@ -41,13 +41,13 @@ impl Core<'_, '_> {
     /// whether the line is now stuck, that is, stays busy because the far end does not clear the
     /// call.
     pub(crate) fn try_stick_line(&mut self, server: ServerId, line: u32, call: u32) -> bool {
-        let site = &mut self.servers[server];
+        let host = &mut self.servers[server];
         // A hung line has answered no call, and is out of service already.
-        if site.lines.is_ringing_unanswered(line) {
+        if host.lines.is_ringing_unanswered(line) {
             return false;
         }
-        let Some(index) = site.pending_stuck_lines.pop_front() else { return false };
-        site.lines.stick(self.context.now, line, call);
+        let Some(index) = host.pending_stuck_lines.pop_front() else { return false };
+        host.lines.stick(self.context.now, line, call);
         self.emit(&TraceEvent::FaultBegins { part: Part::Hook(server), line: Some(line) });
         let repair_time = self.faults.sample_repair_time(&self.context, index);
         self.open_account(index, PartState::Down, repair_time);
@@ -65,10 +65,10 @@ impl Core<'_, '_> {
         let part = self.context.scenario.faults[index as usize].part;
         for line in lines {
             self.emit(&TraceEvent::Repaired { part, line: Some(line) });
-            let site = &mut self.servers[server];
-            site.lines.record_usage(self.context.now);
-            site.lines.repair_line(line);
-            site.lines.unstick(line);
+            let host = &mut self.servers[server];
+            host.lines.record_usage(self.context.now);
+            host.lines.repair_line(line);
+            host.lines.unstick(line);
             self.offer_idle_line(server);
             self.end_outage(part, PartState::Down);
         }

@@ -17,11 +17,11 @@ use crate::simulation::{Core, FollowUp};
 impl Core<'_, '_> {
     /// Pauses `server` until `until`, or extends its current pause.
     pub(crate) fn pause_server(&mut self, server: ServerId, until: Time) {
-        let site = &mut self.servers[server];
-        if site.lifecycle.extend_pause(until) {
+        let host = &mut self.servers[server];
+        if host.lifecycle.extend_pause(until) {
             return;
         }
-        if !site.is_up() {
+        if !host.is_up() {
             return self.keep_down_until(server, until);
         }
         self.start_outage(Part::Server(server), PartState::Paused, &mut |run| {

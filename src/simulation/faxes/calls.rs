@@ -164,9 +164,17 @@ impl Faxes {
     ) -> DialAttempt {
         let job = self.get(id);
         let direction = job.direction;
-        let flow = job.flow;
+        let source = job.source;
         let client = job.client;
-        DialAttempt { job: id, direction, flow, client, number: job.dials, server, finds: outcome }
+        DialAttempt {
+            job: id,
+            direction,
+            source,
+            client,
+            number: job.dials,
+            server,
+            finds: outcome,
+        }
     }
 
     /// Returns the result to report for `job`, which has expired. If a retry rule let it expire, that

@@ -41,7 +41,7 @@ pub(super) fn withholds(run: &mut Core<'_, '_>, id: JobId) -> bool {
     (fax.is_withheld, fax.counted) = (true, false);
     // One of a finite number of senders has no next fax before this one has ended.
     if let Arrivals::At { .. } | Arrivals::Sources { .. } =
-        run.context.scenario.traffic[fax.flow as usize].arrivals
+        run.context.scenario.traffic[fax.source as usize].arrivals
     {
         run.faxes.suspended.scheduled.push(id);
         return true;
@@ -126,7 +126,7 @@ pub(crate) fn resume(run: &mut Core<'_, '_>) {
         let context = &run.context;
         let fax = run.faxes.get_mut(id);
         (fax.due, fax.expires) =
-            due_and_expiry(context.scenario, fax.flow, fax.direction, fax.due.max(context.now));
+            due_and_expiry(context.scenario, fax.source, fax.direction, fax.due.max(context.now));
         (fax.is_withheld, fax.arrived, fax.counted) =
             (false, context.now, context.measures_arrivals());
         fax.options.deferred = fax.due > context.now;

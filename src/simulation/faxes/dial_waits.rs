@@ -59,7 +59,7 @@ impl Core<'_, '_> {
     pub(crate) fn record_line_wait(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get(id);
         let calling_server = if self.context.is_shared_queue(server) { job.home } else { server };
-        let channels = self.context.scenario.traffic[job.flow as usize].channels;
+        let channels = self.context.scenario.traffic[job.source as usize].channels;
         let lacks_channel = self.servers[calling_server].lines.spare() > 0
             && self.telephony.trunks_are_full(calling_server, channels);
         // A central dispatcher knows better than to try the call.

@@ -56,7 +56,7 @@ pub(crate) struct Job {
     /// job, or a caller until it gets through or gives up.
     pub(crate) origin_ref: Option<JobRef>,
     /// The index of the traffic source that generated the job.
-    pub(crate) flow: u32,
+    pub(crate) source: u32,
     /// The server that receives the client's submission or answers the facsimile's call.
     pub(crate) home: ServerId,
     /// The index of the job's document type in the scenario.
@@ -239,7 +239,7 @@ pub(crate) enum ReadState {
 
 /// The parameters of [`JobTable::add`].
 pub(crate) struct NewJob {
-    pub(crate) flow: u32,
+    pub(crate) source: u32,
     pub(crate) direction: Direction,
     pub(crate) client: ClientId,
     pub(crate) facsimile: FacsimileId,
@@ -410,7 +410,7 @@ impl JobTable {
             circulation: Circulation::Inactive,
             expiry_event: None,
             origin_ref: Some(self.references.acquire(slot)),
-            flow: new.flow,
+            source: new.source,
             home: new.home,
             document: new.document,
             pages: SmallVec::new(),
@@ -677,7 +677,7 @@ mod tests {
         let client = ClientId(0);
         let facsimile = FacsimileId(0);
         jobs.add(&NewJob {
-            flow: 0,
+            source: 0,
             direction: Direction::Outgoing,
             client,
             facsimile,

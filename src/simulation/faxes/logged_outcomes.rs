@@ -67,6 +67,6 @@ impl Faxes {
 
     #[inline(always)]
     pub(crate) fn following_job(&self, job: JobId) -> Option<JobId> {
-        self.job_of_row(self.get(job).flow, self.logged_calls(job)?.following?)
+        self.job_of_row(self.get(job).source, self.logged_calls(job)?.following?)
     }
 }

@@ -31,15 +31,15 @@ use crate::base::units::Time;
 use crate::scenario::Scenario;
 use crate::simulation::accounts::ledger::JobStats;
 use jobs::JobTable;
-use traffic::FlowState;
+use traffic::SourceState;
 
 /// The jobs of a run, with their traffic sources, statistics and random streams. Dereferences to
 /// [`JobTable`].
 pub(crate) struct Faxes {
     jobs: JobTable,
     pub(super) stats: JobStats,
-    /// One entry per flow (traffic source) of the scenario.
-    flows: Vec<FlowState>,
+    /// One entry per traffic source of the scenario.
+    sources: Vec<SourceState>,
     job_streams: JobStreams,
     suspended: client_outages::SuspendedWork,
     /// The faxes of polling clients that failover may have left on another server than usual.
@@ -77,7 +77,7 @@ impl Faxes {
             earlier_notifiers: Vec::new(),
             suspended: client_outages::SuspendedWork::default(),
             stats: JobStats::default(),
-            flows: scenario.traffic.iter().map(|it| FlowState::new(it, streams)).collect(),
+            sources: scenario.traffic.iter().map(|it| SourceState::new(it, streams)).collect(),
             job_streams: JobStreams {
                 document: streams.keyed("document"),
                 reading: streams.keyed("reading"),
@@ -106,7 +106,7 @@ impl Faxes {
 
     /// Returns the random stream of each traffic source.
     pub(crate) fn traffic_streams(&self) -> impl Iterator<Item = &RandomStream> {
-        self.flows.iter().map(|flow| &flow.stream)
+        self.sources.iter().map(|source| &source.stream)
     }
 
     pub(crate) fn reset_metrics(&mut self, now: Time) {

@@ -20,11 +20,11 @@ use crate::simulation::{Context, Core};
 
 impl Core<'_, '_> {
     /// Creates a job for each of `recipients`. Submits all of them, or only the first for a
-    /// circulation. `flow` is the index of the traffic source, and `document` that of the document
+    /// circulation. `source` is the index of the traffic source, and `document` that of the document
     /// type.
     pub(crate) fn submit_to_recipients(
         &mut self,
-        flow: u32,
+        source: u32,
         service: Service,
         sender: ClientId,
         recipients: &[Endpoint],
@@ -34,10 +34,10 @@ impl Core<'_, '_> {
             .iter()
             .map(|&recipient| match recipient {
                 Endpoint::Client(to) => {
-                    self.faxes.new_internal_job(&self.context, flow, sender, to, document)
+                    self.faxes.new_internal_job(&self.context, source, sender, to, document)
                 }
                 Endpoint::Facsimile(to) => {
-                    self.faxes.new_outgoing_job(&self.context, flow, sender, to, document)
+                    self.faxes.new_outgoing_job(&self.context, source, sender, to, document)
                 }
             })
             .collect();
@@ -84,7 +84,7 @@ impl Core<'_, '_> {
         let Some(next) = next else { return };
         let job = self.faxes.get(next);
         let (due, expires) =
-            due_and_expiry(self.context.scenario, job.flow, job.direction, self.context.now);
+            due_and_expiry(self.context.scenario, job.source, job.direction, self.context.now);
         let now = self.context.now;
         let counted = self.context.measures_arrivals();
         let job = self.faxes.get_mut(next);
@@ -153,23 +153,23 @@ impl Core<'_, '_> {
     }
 }
 
-/// Returns the next `send-at` time of traffic source `flow`, or the current time if it has
+/// Returns the next `send-at` time of traffic source `source`, or the current time if it has
 /// none.
-pub(super) fn requested_send_time(context: &Context<'_>, flow: u32) -> Time {
-    let send_at = context.scenario.traffic[flow as usize].send_at;
+pub(super) fn requested_send_time(context: &Context<'_>, source: u32) -> Time {
+    let send_at = context.scenario.traffic[source as usize].send_at;
     send_at.map_or(context.now, |moment| moment.next(context.scenario.start, context.now))
 }
 
-/// Returns the first time from `earliest` on at which a job of traffic source `flow` may be
+/// Returns the first time from `earliest` on at which a job of traffic source `source` may be
 /// sent, and the time at which the job expires. If the source has a send window, only the time
 /// inside it counts towards the expiry.
 pub(super) fn due_and_expiry(
     scenario: &Scenario,
-    flow: u32,
+    source: u32,
     direction: Direction,
     earliest: Time,
 ) -> (Time, Option<Time>) {
-    let spec = &scenario.traffic[flow as usize];
+    let spec = &scenario.traffic[source as usize];
     let lifetime = spec.lifetime(direction);
     match &spec.hours {
         Some(hours) if direction == Direction::Outgoing => {

@@ -133,12 +133,12 @@ pub(crate) fn schedule_referrals(
     context: &mut Context<'_>,
     server: ServerId,
 ) {
-    let site = &mut servers[server];
+    let host = &mut servers[server];
     if context.assumptions.refers_clients
-        && !site.is_referral_scheduled
+        && !host.is_referral_scheduled
         && context.scenario.servers.len() > 1
     {
-        site.is_referral_scheduled = true;
+        host.is_referral_scheduled = true;
         context.queue.push(context.now + REFERRAL_INTERVAL, SimEvent::ReferClients { server });
     }
 }

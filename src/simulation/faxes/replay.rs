@@ -26,12 +26,12 @@ impl ReplayState {
 
 impl Core<'_, '_> {
     /// Offers the fax of `row`, whose time has come, unless it is offered with another.
-    pub(super) fn replay_row(&mut self, flow: u32, row: usize) {
-        let calls = self.faxes.flows[flow as usize].replay.calls.get(&row);
+    pub(super) fn replay_row(&mut self, source: u32, row: usize) {
+        let calls = self.faxes.sources[source as usize].replay.calls.get(&row);
         if calls.is_some_and(|calls| calls.arrives_with_preceding) {
             return;
         }
-        let mut next = self.offer_row(flow, row);
+        let mut next = self.offer_row(source, row);
         while let Some(job) = next {
             if self.faxes.get(job).direction == Direction::Incoming {
                 return self.dial_from_facsimile(job);
@@ -42,15 +42,15 @@ impl Core<'_, '_> {
     }
 
     /// Creates the job of `row` and records its arrival.
-    fn offer_row(&mut self, flow: u32, index: usize) -> Option<JobId> {
-        let Arrivals::Log(replay) = &self.context.scenario.traffic[flow as usize].arrivals else {
+    fn offer_row(&mut self, source: u32, index: usize) -> Option<JobId> {
+        let Arrivals::Log(replay) = &self.context.scenario.traffic[source as usize].arrivals else {
             return None;
         };
         let row = *replay.rows.get(index)?;
-        let calls = self.faxes.flows[flow as usize].replay.calls.get(&index);
+        let calls = self.faxes.sources[source as usize].replay.calls.get(&index);
         let call_time = calls.and_then(|calls| calls.call_time).or(row.call_time);
         // One call has one remote machine, although the rows may have got different stand-ins.
-        let preceding = calls.and_then(|calls| self.faxes.job_of_row(flow, calls.preceding?));
+        let preceding = calls.and_then(|calls| self.faxes.job_of_row(source, calls.preceding?));
         let preceding = preceding.map(|job| self.faxes.get(job));
         let (client, facsimile) =
             preceding.map_or((row.client, row.facsimile), |job| (job.client, job.facsimile));
@@ -60,7 +60,7 @@ impl Core<'_, '_> {
             scenario::Direction::Outgoing => (
                 self.faxes.new_outgoing_job(
                     &self.context,
-                    flow,
+                    source,
                     row.client,
                     facsimile,
                     row.document,
@@ -69,14 +69,14 @@ impl Core<'_, '_> {
             ),
             // A server's log measures an incoming call from the answer.
             scenario::Direction::Incoming => (
-                self.faxes.new_incoming_job(&self.context, flow, facsimile, client, row.document),
+                self.faxes.new_incoming_job(&self.context, source, facsimile, client, row.document),
                 if is_first { self.context.scenario.ringing_time() } else { Span::ZERO },
             ),
         };
         self.faxes.get_mut(job).call_time = call_time.map(|time| time + setup_time);
         if has_calls {
             self.faxes.get_mut(job).log_row = Some(index as u32);
-            self.faxes.flows[flow as usize].replay.jobs.insert(index, job);
+            self.faxes.sources[source as usize].replay.jobs.insert(index, job);
         }
         self.offer_job(job, row.document, row.pages);
         Some(job)
@@ -84,11 +84,11 @@ impl Core<'_, '_> {
 
     /// Offers the fax that arrives with `job`, if there is one that has not been offered yet.
     pub(crate) fn offer_following_fax(&mut self, job: JobId) -> Option<JobId> {
-        let flow = self.faxes.get(job).flow;
+        let source = self.faxes.get(job).source;
         let row = self.faxes.logged_calls(job)?.following?;
-        let ReplayState { calls, jobs } = &self.faxes.flows[flow as usize].replay;
+        let ReplayState { calls, jobs } = &self.faxes.sources[source as usize].replay;
         let is_due = calls[&row].arrives_with_preceding && !jobs.contains_key(&row);
-        if is_due { self.offer_row(flow, row) } else { None }
+        if is_due { self.offer_row(source, row) } else { None }
     }
 
     /// Lets the caller of `job`, whose call is over, dial again if it has another fax.
@@ -121,17 +121,17 @@ impl Faxes {
     #[inline]
     pub(crate) fn logged_calls(&self, job: JobId) -> Option<&LoggedCalls> {
         let job = self.get(job);
-        self.calls_of_row(job.flow, job.log_row? as usize)
+        self.calls_of_row(job.source, job.log_row? as usize)
     }
 
     #[inline(never)]
-    fn calls_of_row(&self, flow: u32, row: usize) -> Option<&LoggedCalls> {
-        self.flows[flow as usize].replay.calls.get(&row)
+    fn calls_of_row(&self, source: u32, row: usize) -> Option<&LoggedCalls> {
+        self.sources[source as usize].replay.calls.get(&row)
     }
 
     /// Returns the job of `row`, if it has been offered and is still in memory.
-    pub(crate) fn job_of_row(&self, flow: u32, row: usize) -> Option<JobId> {
-        let job = self.flows[flow as usize].replay.jobs.get(&row);
+    pub(crate) fn job_of_row(&self, source: u32, row: usize) -> Option<JobId> {
+        let job = self.sources[source as usize].replay.jobs.get(&row);
         job.copied().filter(|job| self.is_alive(*job))
     }
 }

@@ -1,4 +1,4 @@
-//! Generates jobs from the scenario's traffic sources, called flows here, and schedules the redials
+//! Generates jobs from the scenario's traffic sources, and schedules the redials
 //! of calling facsimiles (remote fax machines).
 
 use super::Faxes;
@@ -16,7 +16,7 @@ use crate::scenario::{
 use crate::simulation::{Context, Core, SimEvent};
 
 /// The state of one traffic source.
-pub(crate) struct FlowState {
+pub(crate) struct SourceState {
     pub(crate) stream: RandomStream,
     /// The number of arrival events so far. Each generates a batch of documents.
     arrival_count: usize,
@@ -27,7 +27,7 @@ pub(crate) struct FlowState {
     pub(super) replay: ReplayState,
 }
 
-impl FlowState {
+impl SourceState {
     pub(crate) fn new(traffic: &Traffic, streams: &RandomStreams) -> Self {
         Self {
             stream: streams.stream(&format!("traffic {}", traffic.name)),
@@ -149,14 +149,14 @@ pub(crate) fn sample_page_types(
 }
 
 impl Core<'_, '_> {
-    /// Generates the flow's next batch of documents and schedules the following arrival.
-    pub(crate) fn on_flow_arrival(&mut self, flow_index: u32) {
-        let spec = &self.context.scenario.traffic[flow_index as usize];
-        let flow = &mut self.faxes.flows[flow_index as usize];
-        let remaining_quota = spec.at_most.map_or(u64::MAX, |limit| limit - flow.document_count);
-        let sampled_size = spec.batch.sample(&mut flow.stream).round().max(1.0) as u64;
+    /// Generates the source's next batch of documents and schedules the following arrival.
+    pub(crate) fn on_source_arrival(&mut self, source_index: u32) {
+        let spec = &self.context.scenario.traffic[source_index as usize];
+        let source = &mut self.faxes.sources[source_index as usize];
+        let remaining_quota = spec.at_most.map_or(u64::MAX, |limit| limit - source.document_count);
+        let sampled_size = spec.batch.sample(&mut source.stream).round().max(1.0) as u64;
         let batch_size = sampled_size.min(remaining_quota);
-        flow.document_count += batch_size;
+        source.document_count += batch_size;
         self.limits.check_documents(self.context.now, &self.faxes, spec, batch_size);
         // The lookup is by name, so it is left out for single faxes.
         let spacing = if batch_size > 1 { spec.batch_spacing.as_ref() } else { None };
@@ -168,50 +168,65 @@ impl Core<'_, '_> {
             if let Some(spacing) = spacing
                 && index > 0
             {
-                let stream = &mut self.faxes.flows[flow_index as usize].stream;
+                let stream = &mut self.faxes.sources[source_index as usize].stream;
                 at = at + Span::from_secs_f64(spacing.sample(stream));
-                self.context.queue.push(at, SimEvent::SpacedArrival { flow: flow_index });
+                self.context.queue.push(at, SimEvent::SpacedArrival { source: source_index });
             } else {
-                self.generate_document(flow_index);
+                self.generate_document(source_index);
             }
         }
-        self.faxes.flows[flow_index as usize].arrival_count += 1;
+        self.faxes.sources[source_index as usize].arrival_count += 1;
         if batch_size < remaining_quota {
-            self.faxes.schedule_arrival(&mut self.context, flow_index);
+            self.faxes.schedule_arrival(&mut self.context, source_index);
         }
     }
 
-    pub(crate) fn generate_document(&mut self, flow_index: u32) {
-        let flow = &mut self.faxes.flows[flow_index as usize];
-        let Some(mix) = self.context.scenario.traffic[flow_index as usize].mix() else {
-            let row = flow.arrival_count;
-            return self.replay_row(flow_index, row);
+    pub(crate) fn generate_document(&mut self, source_index: u32) {
+        let source = &mut self.faxes.sources[source_index as usize];
+        let Some(mix) = self.context.scenario.traffic[source_index as usize].mix() else {
+            let row = source.arrival_count;
+            return self.replay_row(source_index, row);
         };
-        let (endpoints, document_type) = sample_mix(mix, &mut flow.stream);
-        if !self.context.scenario.offers_traffic_at(flow_index as usize, self.context.now) {
+        let (endpoints, document_type) = sample_mix(mix, &mut source.stream);
+        if !self.context.scenario.offers_traffic_at(source_index as usize, self.context.now) {
             return self.faxes.skip_id();
         }
         match endpoints {
             JobEndpoints::Outgoing(from, to) => {
-                let job =
-                    self.faxes.new_outgoing_job(&self.context, flow_index, from, to, document_type);
+                let job = self.faxes.new_outgoing_job(
+                    &self.context,
+                    source_index,
+                    from,
+                    to,
+                    document_type,
+                );
                 self.offer_job(job, document_type, None);
                 self.start_submission(job);
             }
             JobEndpoints::Incoming(from, to) => {
-                let job =
-                    self.faxes.new_incoming_job(&self.context, flow_index, from, to, document_type);
+                let job = self.faxes.new_incoming_job(
+                    &self.context,
+                    source_index,
+                    from,
+                    to,
+                    document_type,
+                );
                 self.offer_job(job, document_type, None);
                 self.dial_from_facsimile(job);
             }
             JobEndpoints::Internal(from, to) => {
-                let job =
-                    self.faxes.new_internal_job(&self.context, flow_index, from, to, document_type);
+                let job = self.faxes.new_internal_job(
+                    &self.context,
+                    source_index,
+                    from,
+                    to,
+                    document_type,
+                );
                 self.offer_job(job, document_type, None);
                 self.start_submission(job);
             }
             JobEndpoints::MultiRecipient(service, from, to) => {
-                self.submit_to_recipients(flow_index, service, from, to, document_type);
+                self.submit_to_recipients(source_index, service, from, to, document_type);
             }
         }
     }
@@ -234,9 +249,9 @@ impl Core<'_, '_> {
         }
         if job.redials_left > 0 {
             job.redials_left -= 1;
-            let flow = job.flow as usize;
+            let source = job.source as usize;
             let dial_count = job.dials;
-            let spec = &self.context.scenario.traffic[flow];
+            let spec = &self.context.scenario.traffic[source];
             let mut stream = self.faxes.job_streams.redial.at(u64::from(id.0), dial_count);
             if spec.redial_chance < 1.0 && stream.unit_open() >= spec.redial_chance {
                 // The caller gives up early. With no redials left, the recursive call refuses the
@@ -269,15 +284,15 @@ impl Core<'_, '_> {
 }
 
 impl Faxes {
-    fn schedule_arrival(&mut self, context: &mut Context<'_>, flow_index: u32) {
-        let flow = &mut self.flows[flow_index as usize];
-        let at = match &context.scenario.traffic[flow_index as usize].arrivals {
-            Arrivals::At { instants, .. } => instants.get(flow.arrival_count).copied(),
-            Arrivals::Log(replay) => replay.rows.get(flow.arrival_count).map(|row| row.at),
+    fn schedule_arrival(&mut self, context: &mut Context<'_>, source_index: u32) {
+        let source = &mut self.sources[source_index as usize];
+        let at = match &context.scenario.traffic[source_index as usize].arrivals {
+            Arrivals::At { instants, .. } => instants.get(source.arrival_count).copied(),
+            Arrivals::Log(replay) => replay.rows.get(source.arrival_count).map(|row| row.at),
             Arrivals::Poisson { stages, period, .. } => {
                 let scenario = context.scenario;
-                let stream = &mut flow.stream;
-                match &mut flow.day_volumes {
+                let stream = &mut source.stream;
+                match &mut source.day_volumes {
                     Some(days) => {
                         days.next_arrival(scenario, context.now, (stages, *period), stream)
                     }
@@ -287,7 +302,7 @@ impl Faxes {
                 }
             }
             Arrivals::Renewal { interval, .. } => {
-                Some(context.now + Span::from_secs_f64(interval.sample(&mut flow.stream)))
+                Some(context.now + Span::from_secs_f64(interval.sample(&mut source.stream)))
             }
             // The population of senders is finite, so `schedule_after_think_time` schedules each
             // arrival once the sender's previous job is settled.
@@ -295,39 +310,43 @@ impl Faxes {
         };
         let excerpt_end = context.scenario.excerpt.last().map(|window| window.until);
         if let Some(at) = at.filter(|at| excerpt_end.is_none_or(|end| *at < end)) {
-            context.queue.push(at, SimEvent::Arrival { flow: flow_index });
+            context.queue.push(at, SimEvent::Arrival { source: source_index });
         }
     }
 
     /// Schedules the first arrivals of all active traffic sources.
     pub(crate) fn start_traffic(&mut self, context: &mut Context<'_>) {
-        for (flow, spec) in context.scenario.traffic.iter().enumerate() {
+        for (source, spec) in context.scenario.traffic.iter().enumerate() {
             if spec.active {
-                self.start_flow(context, flow as u32);
+                self.start_source(context, source as u32);
             }
         }
     }
 
-    fn start_flow(&mut self, context: &mut Context<'_>, flow_index: u32) {
+    fn start_source(&mut self, context: &mut Context<'_>, source_index: u32) {
         if let Arrivals::Sources { sources, .. } =
-            &context.scenario.traffic[flow_index as usize].arrivals
+            &context.scenario.traffic[source_index as usize].arrivals
         {
-            (0..*sources).for_each(|_| self.schedule_after_think_time(context, flow_index));
+            (0..*sources).for_each(|_| self.schedule_after_think_time(context, source_index));
         } else {
-            self.schedule_arrival(context, flow_index);
+            self.schedule_arrival(context, source_index);
         }
     }
 
-    /// If the flow has a finite population of senders, schedules an idle sender's next document
+    /// If the source has a finite population of senders, schedules an idle sender's next document
     /// after a think time.
     #[inline]
-    pub(crate) fn schedule_after_think_time(&mut self, context: &mut Context<'_>, flow_index: u32) {
-        let spec = &context.scenario.traffic[flow_index as usize];
+    pub(crate) fn schedule_after_think_time(
+        &mut self,
+        context: &mut Context<'_>,
+        source_index: u32,
+    ) {
+        let spec = &context.scenario.traffic[source_index as usize];
         if let Arrivals::Sources { think_time, .. } = &spec.arrivals {
-            let seconds = think_time.sample(&mut self.flows[flow_index as usize].stream);
+            let seconds = think_time.sample(&mut self.sources[source_index as usize].stream);
             context.queue.push(
                 context.now + Span::from_secs_f64(seconds),
-                SimEvent::Arrival { flow: flow_index },
+                SimEvent::Arrival { source: source_index },
             );
         }
     }
@@ -337,13 +356,13 @@ impl Faxes {
     pub(super) fn new_outgoing_job(
         &mut self,
         context: &Context<'_>,
-        flow: u32,
+        source: u32,
         from: ClientId,
         to: FacsimileId,
         document_type: usize,
     ) -> JobId {
         let home = context.scenario.clients[from.index()].servers[0];
-        self.new_job(context, flow, Direction::Outgoing, (from, from, to), home, document_type)
+        self.new_job(context, source, Direction::Outgoing, (from, from, to), home, document_type)
     }
 
     /// Creates a job from a facsimile to a client. Its home server is the first that answers the
@@ -351,13 +370,13 @@ impl Faxes {
     pub(super) fn new_incoming_job(
         &mut self,
         context: &Context<'_>,
-        flow: u32,
+        source: u32,
         from: FacsimileId,
         to: ClientId,
         document_type: usize,
     ) -> JobId {
         let home = context.scenario.clients[to.index()].number.servers[0];
-        self.new_job(context, flow, Direction::Incoming, (to, to, from), home, document_type)
+        self.new_job(context, source, Direction::Incoming, (to, to, from), home, document_type)
     }
 
     /// Creates a job from one client to another. Its home server is the first in the recipient's
@@ -365,7 +384,7 @@ impl Faxes {
     pub(super) fn new_internal_job(
         &mut self,
         context: &Context<'_>,
-        flow: u32,
+        source: u32,
         from: ClientId,
         to: ClientId,
         document_type: usize,
@@ -374,7 +393,7 @@ impl Faxes {
         let no_facsimile = FacsimileId(u32::MAX);
         self.new_job(
             context,
-            flow,
+            source,
             Direction::Internal,
             (from, to, no_facsimile),
             home,
@@ -388,19 +407,19 @@ impl Faxes {
     fn new_job(
         &mut self,
         context: &Context<'_>,
-        flow: u32,
+        source: u32,
         direction: Direction,
         (sender, client, facsimile): (ClientId, ClientId, FacsimileId),
         home: ServerId,
         document_type: usize,
     ) -> JobId {
-        let spec = &context.scenario.traffic[flow as usize];
+        let spec = &context.scenario.traffic[source as usize];
         let earliest = if direction == Direction::Outgoing {
-            requested_send_time(context, flow)
+            requested_send_time(context, source)
         } else {
             context.now
         };
-        let (due, expires) = due_and_expiry(context.scenario, flow, direction, earliest);
+        let (due, expires) = due_and_expiry(context.scenario, source, direction, earliest);
         let options = JobOptions {
             priority: spec.priority,
             deferred: due > context.now,
@@ -408,7 +427,7 @@ impl Faxes {
         };
         let counted = context.measures_arrivals();
         self.add(&NewJob {
-            flow,
+            source,
             direction,
             client,
             facsimile,

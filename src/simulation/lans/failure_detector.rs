@@ -468,8 +468,8 @@ impl Core<'_, '_> {
         *timeout_state = TimeoutState::PerPeer;
         let timer = Timer::Silence(*from);
         for server in peers.clone() {
-            let site = &self.servers[server];
-            if site.is_up() && !site.station.volatile.timers.contains_key(&timer) {
+            let host = &self.servers[server];
+            if host.is_up() && !host.station.volatile.timers.contains_key(&timer) {
                 // Like the group's timeout event, the timer runs before other events due now.
                 let key = self
                     .context
@@ -589,6 +589,6 @@ fn schedule_heartbeat_arrival(
 }
 
 fn heartbeat_group_key(servers: &Servers<'_>, server: ServerId) -> GroupKey {
-    let site = &servers[server];
-    (site.config.lan(), site.config.clock_rate().to_bits())
+    let host = &servers[server];
+    (host.config.lan(), host.config.clock_rate().to_bits())
 }

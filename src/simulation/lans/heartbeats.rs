@@ -47,9 +47,9 @@ impl Core<'_, '_> {
         let has_spare_line = self.spare_lines(from) > 0;
         let has_both_channels =
             self.telephony.trunks().has_channels_between(self.detection.access(), from, to);
-        let site = &mut self.servers[from];
-        let line = if site.can_call() && has_spare_line {
-            site.lines.seize_for_probe(now, call_id)
+        let host = &mut self.servers[from];
+        let line = if host.can_call() && has_spare_line {
+            host.lines.seize_for_probe(now, call_id)
         } else {
             None
         };
@@ -70,8 +70,8 @@ impl Core<'_, '_> {
 
     /// Tells `from` that its call to `to` was not made. The node repeats it when it is offered a line.
     fn postpone_probe(&mut self, from: ServerId, to: ServerId) {
-        let site = &mut self.servers[from];
-        site.waiting_probes = site.waiting_probes.saturating_add(1);
+        let host = &mut self.servers[from];
+        host.waiting_probes = host.waiting_probes.saturating_add(1);
         self.telephony.claim_line(from);
         self.resume_reserve_reviews(from);
         self.context.enqueue_input(from, Input::PeerCalled { peer: to, end: CallEnd::NotDialled });
@@ -79,9 +79,9 @@ impl Core<'_, '_> {
 
     /// Returns whether `from` has a working line, and a call to `to` would get an answer or a busy signal.
     pub(crate) fn can_probe_by_call(&self, from: ServerId, to: ServerId) -> bool {
-        let site = &self.servers[from];
-        site.can_call()
-            && site.lines.has_working_line()
+        let host = &self.servers[from];
+        host.can_call()
+            && host.lines.has_working_line()
             && self.has_trunk(from)
             && self.can_be_probed(to)
     }
@@ -91,9 +91,9 @@ impl Core<'_, '_> {
     }
 
     fn can_be_probed(&self, server: ServerId) -> bool {
-        let site = &self.servers[server];
-        site.can_call()
-            && site.lines.in_service() > 0
+        let host = &self.servers[server];
+        host.can_call()
+            && host.lines.in_service() > 0
             && (!self.context.assumptions.probes_need_trunk || self.has_trunk(server))
     }
 

@@ -256,10 +256,10 @@ impl Core<'_, '_> {
         job: JobId,
         bytes: Bytes,
     ) -> bool {
-        let site = &self.servers[server];
+        let host = &self.servers[server];
         match from {
-            Node::Server(_) if !site.is_up() => true,
-            Node::Client(_) if !site.accepts_jobs() => false,
+            Node::Server(_) if !host.is_up() => true,
+            Node::Client(_) if !host.accepts_jobs() => false,
             Node::Client(_) => self.try_store_submission(server, job, bytes),
             _ => self.try_store(server, job, server_id(from), bytes),
         }

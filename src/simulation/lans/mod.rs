@@ -21,7 +21,7 @@ use slab::Slab;
 
 use super::Context;
 use super::faxes::references::JobRef;
-use super::servers::{Servers, site};
+use super::servers::{Servers, host};
 use crate::base::engine::EventKey;
 use crate::base::ids::{LanId, Part, ServerId};
 use crate::base::units::Time;
@@ -54,20 +54,20 @@ pub(crate) struct Lans {
 impl Lans {
     pub(crate) fn new(
         scenario: &Scenario,
-        sites: &Servers<'_>,
+        hosts: &Servers<'_>,
         heartbeats: HeartbeatScheduler,
     ) -> Self {
-        let lans: Vec<_> = scenario.lans.iter().map(|lan| site::lan_config(lan)).collect();
-        let bridges: Vec<_> = scenario.bridges.iter().map(|it| site::bridge_config(it)).collect();
+        let lans: Vec<_> = scenario.lans.iter().map(|lan| host::lan_config(lan)).collect();
+        let bridges: Vec<_> = scenario.bridges.iter().map(|it| host::bridge_config(it)).collect();
         let mut servers = vec![Vec::new(); lans.len()];
-        for (server, site) in sites.iter().enumerate() {
-            servers[site.config.lan().index()].push(ServerId::from(server));
+        for (server, host) in hosts.iter().enumerate() {
+            servers[host.config.lan().index()].push(ServerId::from(server));
         }
         Self {
             model: FluidNetwork::new(&lans, &bridges),
             avoided: Vec::new(),
             servers,
-            sessions: Sessions::new(sites.len()),
+            sessions: Sessions::new(hosts.len()),
             heartbeats,
             announcements: Announcements::default(),
             delayed_messages: Slab::new(),

@@ -135,7 +135,7 @@ impl Aftermath {
 
     /// Returns whether a followed fax could still arrive without being late.
     fn awaits_deadline(&self, run: &Core<'_, '_>) -> bool {
-        let deadline = |job: &Job| job.due + run.context.scenario.late_limit(job.flow);
+        let deadline = |job: &Job| job.due + run.context.scenario.late_limit(job.source);
         self.unfinished(run).any(|job| !is_stored(job) && run.context.now <= deadline(job))
     }
 }

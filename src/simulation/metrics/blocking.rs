@@ -163,14 +163,14 @@ impl BlockingCounter {
         let is_busy_hour = busy_hour_cache.active_at(&grouping.busy_intervals, now);
         // `finds` is the outcome of the attempt.
         endpoints[grouping.endpoints.for_dial(dial)].add(dial.finds, is_busy_hour);
-        traffic[dial.flow as usize].add(dial.finds, is_busy_hour);
+        traffic[dial.source as usize].add(dial.finds, is_busy_hour);
     }
 
     /// Records a call from a facsimile (a remote fax machine) that did not get through. The call
     /// counts for the hour in which it was dialled.
     pub(crate) fn record_unanswered(&mut self, call: &UnansweredCall) {
         let endpoint = &mut self.endpoint_tallies[self.grouping.endpoints.for_dial(&call.dial)];
-        for tally in [endpoint, &mut self.traffic_tallies[call.dial.flow as usize]] {
+        for tally in [endpoint, &mut self.traffic_tallies[call.dial.source as usize]] {
             tally.all.add_unanswered(call.dial.finds);
             for (hours, counts) in &mut tally.busy_hours {
                 if self.grouping.busy_intervals[*hours].contains(call.dialled_at) {

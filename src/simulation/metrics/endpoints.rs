@@ -36,7 +36,7 @@ impl EndpointIndex {
         if dial.direction != Direction::Incoming {
             return self.calling(dial.server);
         }
-        let other_numbers = &self.other_numbers[dial.flow as usize];
+        let other_numbers = &self.other_numbers[dial.source as usize];
         // `dial.number` is the ordinal of the call attempt, not a fax number.
         match dialled_number_index(other_numbers.len(), dial.number) {
             // Index 0 is the client's own number. The alternative numbers follow it.

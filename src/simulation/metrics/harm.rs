@@ -50,7 +50,7 @@ impl HarmedFaxes {
     #[inline(never)]
     fn add(&mut self, job: &Settlement, breakdown: &LatencyBreakdown, reason: HarmReason) {
         self.count += 1;
-        *self.origins.entry((job.flow, job.home)).or_default() += 1;
+        *self.origins.entry((job.source, job.home)).or_default() += 1;
         let is_late = matches!(reason, HarmReason::Delay(_));
         let spent = match &breakdown.spent_until_destination {
             Some(spent) if is_late => spent,

@@ -78,10 +78,10 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns whether `server` could encode and send a fax for a peer, without using the lines
     /// that it keeps for its own clients.
     pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
-        let site = &self.state.servers[server];
-        site.can_call()
-            && site.renderer.state(self.state.context.now) == ImagingState::Ready
-            && self.core().spare_lines(server) > site.config.own_lines()
+        let host = &self.state.servers[server];
+        host.can_call()
+            && host.renderer.state(self.state.context.now) == ImagingState::Ready
+            && self.core().spare_lines(server) > host.config.own_lines()
             && self.has_working_trunk(server)
     }
 
@@ -144,7 +144,7 @@ impl<O: Observer> Simulation<'_, O> {
         };
         self.state.outages.down().iter().all(is_exempt)
             && self.are_lans_healthy()
-            && self.state.servers.iter().all(|site| !site.renderer.is_slowed() && !site.lifecycle.is_paused())
+            && self.state.servers.iter().all(|host| !host.renderer.is_slowed() && !host.lifecycle.is_paused())
             // A disturbance starts at `it.at` and lasts for `it.r#for`. A message that it delays
             // may arrive up to `it.by` after that.
             && !self.state.context.scenario
@@ -207,7 +207,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// traffic source, and within that source's `hours`.
     pub(crate) fn is_in_send_window(&self, job: JobId, at: Time) -> bool {
         let job = self.state.faxes.get(job);
-        let hours = self.state.context.scenario.traffic[job.flow as usize].hours.as_ref();
+        let hours = self.state.context.scenario.traffic[job.source as usize].hours.as_ref();
         at >= job.due && hours.is_none_or(|it| it.include(self.state.context.scenario.start, at))
     }
 

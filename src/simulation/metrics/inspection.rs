@@ -10,7 +10,7 @@ use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::{self, Circulation, Outcome, SubmissionState};
 use crate::simulation::observer::Observer;
 use crate::simulation::server_choice::ServerChoice;
-use crate::simulation::servers::site::Site;
+use crate::simulation::servers::host::Host;
 use crate::simulation::telephony::calls::CallKind;
 
 /// The true state of a job, independent of what the servers believe.
@@ -158,11 +158,11 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the servers in order, followed by the shared queue if there is one.
     pub fn servers(&self) -> impl Iterator<Item = ServerFacts> {
         self.state.servers.ids().map(|id| {
-            let site = &self.state.servers[id];
+            let host = &self.state.servers[id];
             ServerFacts {
                 view: self.state.servers.node(id).view_of(id),
-                stored: site.station.disk.used(),
-                sets_aside: !site.station.volatile.promises.is_empty(),
+                stored: host.station.disk.used(),
+                sets_aside: !host.station.volatile.reservations.is_empty(),
             }
         })
     }
@@ -193,11 +193,11 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the current load of a server or of the shared queue.
     pub fn levels(&self, server: ServerId) -> ServerLoad {
-        let site = &self.state.servers[server];
+        let host = &self.state.servers[server];
         ServerLoad {
-            lines_busy: site.lines.busy(),
-            waiting: site.waiting_for_line.level(),
-            stored: site.station.disk.used(),
+            lines_busy: host.lines.busy(),
+            waiting: host.waiting_for_line.level(),
+            stored: host.station.disk.used(),
         }
     }
 
@@ -253,12 +253,12 @@ impl<O: Observer> Simulation<'_, O> {
                 || candidate.index() >= self.state.context.scenario.servers.len()
         };
         let bytes = self.state.faxes.get(id).raw_size(&self.state.context.scenario.documents);
-        let can_hold = |site: &Site| {
-            !site.lifecycle.is_permanently_down() && site.station.disk.capacity() >= bytes
+        let can_hold = |host: &Host| {
+            !host.lifecycle.is_permanently_down() && host.station.disk.capacity() >= bytes
         };
-        let sites = self.state.servers.iter().enumerate();
-        let sites = sites.filter(|(index, _)| !self.state.servers.is_idle_standby((*index).into()));
-        sites.filter(|(index, site)| is_candidate((*index).into()) && can_hold(site)).count()
+        let hosts = self.state.servers.iter().enumerate();
+        let hosts = hosts.filter(|(index, _)| !self.state.servers.is_idle_standby((*index).into()));
+        hosts.filter(|(index, host)| is_candidate((*index).into()) && can_hold(host)).count()
     }
 
     /// Returns the server's timers that refer to a job, each with that job.

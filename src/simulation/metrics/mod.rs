@@ -185,8 +185,12 @@ impl MetricsCollector {
             taken_over: TakeoverTally::default(),
             outcome_unknown: 0,
             adopted: 0,
-            servers: vec![ServerCounts::default(); scenario.sites().len()],
-            traffic: scenario.traffic.iter().map(|flow| empty_traffic_record(&flow.name)).collect(),
+            servers: vec![ServerCounts::default(); scenario.hosts().len()],
+            traffic: scenario
+                .traffic
+                .iter()
+                .map(|source| empty_traffic_record(&source.name))
+                .collect(),
             harm: HarmCounts::default(),
             delivered_or_stored: 0,
             on_schedule: 0,
@@ -217,14 +221,14 @@ impl MetricsCollector {
         let waited = given_up_at.since(job.arrived);
         self.never_arrived +=
             u64::from(job.direction == Direction::Outgoing || job.stored.is_none());
-        self.outcomes.announce_duration(job.flow, Span::ZERO);
+        self.outcomes.announce_duration(job.source, Span::ZERO);
         self.outcomes.add_delivery(job.direction, waited);
         if job.direction == Direction::Incoming && job.stored.is_none() {
             self.stored_time.record(waited);
         }
         if job.direction == Direction::Outgoing && job.dials == 0 {
             // Its settlement counts it among the faxes that have waited.
-            self.record_wait(job.flow, given_up_at.since(job.coded.unwrap_or(job.arrived)));
+            self.record_wait(job.source, given_up_at.since(job.coded.unwrap_or(job.arrived)));
         }
         // The client of a fax that has failed at a server is told so, which has its own time.
         let has_expired_at_client = job.outcome == Some(Outcome::Rejected)
@@ -239,23 +243,23 @@ impl MetricsCollector {
     /// met no outage.
     #[cold]
     fn is_on_schedule(&self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) -> bool {
-        let deadline = self.outcomes.limits.deadline(job.flow).unwrap_or(Span::ZERO);
+        let deadline = self.outcomes.limits.deadline(job.source).unwrap_or(Span::ZERO);
         let has_met_outage = breakdown.spent.on(Cause::Down) > Span::ZERO;
         now < breakdown.due || now < breakdown.due + deadline && !has_met_outage
     }
 
     #[inline(never)]
-    fn record_first_dial(&mut self, flow: u32, waited: Span) {
-        self.record_wait(flow, waited);
+    fn record_first_dial(&mut self, source: u32, waited: Span) {
+        self.record_wait(source, waited);
         self.waited_too_long += u64::from(waited > self.acceptable_wait);
         let has_waited = u64::from(waited > Span::ZERO);
         self.waited += has_waited;
-        self.traffic[flow as usize].waited += has_waited;
+        self.traffic[source as usize].waited += has_waited;
     }
 
-    fn record_wait(&mut self, flow: u32, waited: Span) {
+    fn record_wait(&mut self, source: u32, waited: Span) {
         self.first_dial_wait.record(waited);
-        let traffic = &mut self.traffic[flow as usize];
+        let traffic = &mut self.traffic[source as usize];
         traffic.dialled += 1;
         traffic.wait_total += waited.as_secs_f64();
     }
@@ -264,7 +268,7 @@ impl MetricsCollector {
     fn record_takeover(&mut self, takeover: &Takeover) {
         let key = (takeover.asker, takeover.helper, takeover.cause, takeover.way);
         *self.takeovers.entry(key).or_default() += 1;
-        self.traffic[takeover.flow as usize].takeovers += 1;
+        self.traffic[takeover.source as usize].takeovers += 1;
     }
 
     /// Resets the metrics that are not tied to a counted job.
@@ -288,7 +292,7 @@ impl MetricsCollector {
         self.waited_too_long += u64::from(has_ended_undialled || waited > self.acceptable_wait);
         let has_waited = u64::from(waited > Span::ZERO);
         self.waited += has_waited;
-        self.traffic[settlement.flow as usize].waited += has_waited;
+        self.traffic[settlement.source as usize].waited += has_waited;
     }
 
     #[inline(never)]
@@ -300,7 +304,7 @@ impl MetricsCollector {
         if settlement.direction == Direction::Outgoing && settlement.dials == 0 {
             self.record_never_dialled(now, settlement);
         }
-        let traffic = &mut self.traffic[settlement.flow as usize];
+        let traffic = &mut self.traffic[settlement.source as usize];
         traffic.delivered += u64::from(settlement.outcome == Some(Outcome::Delivered));
         traffic.blocked += u64::from(settlement.blocked);
         self.blocked += u64::from(settlement.blocked);
@@ -323,7 +327,7 @@ impl Observer for MetricsCollector {
             self.on_schedule += 1;
         }
         self.outcomes.add_causes(job, breakdown);
-        let harm = self.harm.add(job, breakdown, self.outcomes.limits.of(job.flow));
+        let harm = self.harm.add(job, breakdown, self.outcomes.limits.of(job.source));
         if harm == Some(HarmKind::Late) {
             self.outcomes.add_late_fax(job);
         }
@@ -352,8 +356,8 @@ impl Observer for MetricsCollector {
             | Annotation::Noticed(..)
             | Annotation::V34Call(_) => {}
             Annotation::InDoubt(job) => _ = self.faxes_in_doubt.insert(job),
-            Annotation::TimedFax { flow, deferral } => {
-                self.outcomes.announce_duration(flow, deferral);
+            Annotation::TimedFax { source, deferral } => {
+                self.outcomes.announce_duration(source, deferral);
             }
             Annotation::InFlightAtEnd(ref job) => self.outcomes.add_in_flight(job),
             Annotation::NeverDelivered(ref job, until) => {
@@ -392,7 +396,7 @@ impl Observer for MetricsCollector {
                 self.traffic[source as usize].offered += 1;
             }
             TraceEvent::Dialled(ref dial) => self.blocking.record_dial(now, dial),
-            TraceEvent::FirstDialled { flow, waited } => self.record_first_dial(flow, waited),
+            TraceEvent::FirstDialled { source, waited } => self.record_first_dial(source, waited),
             TraceEvent::Delivered(direction, span) => self.outcomes.add_delivery(direction, span),
             TraceEvent::Result(direction, span) => self.outcomes.add_result(direction, span),
             TraceEvent::NoResult(waited) => self.outcomes.add_wait_for_result(waited),
@@ -520,24 +524,24 @@ impl ResourceMetrics {
         let start = simulation.measured_since;
         let duration = now.since(start);
         let mean = |integral: u128| integral as f64 / duration.as_nanos() as f64;
-        let servers = simulation.servers.iter().map(|site| ServerResourceMetrics {
-            lines_busy_mean: mean(site.lines.busy_integral(now)),
-            lines_busy_max: site.lines.peak_busy(),
+        let servers = simulation.servers.iter().map(|host| ServerResourceMetrics {
+            lines_busy_mean: mean(host.lines.busy_integral(now)),
+            lines_busy_max: host.lines.peak_busy(),
             lines_busy_variance: {
-                let busy_mean = mean(site.lines.busy_integral(now));
-                mean(site.lines.busy_squared_integral(now)) - busy_mean * busy_mean
+                let busy_mean = mean(host.lines.busy_integral(now));
+                mean(host.lines.busy_squared_integral(now)) - busy_mean * busy_mean
             },
-            lines_none_busy: mean(site.lines.none_busy_integral(now)),
-            lines_all_busy: mean(site.lines.all_busy_integral(now)),
+            lines_none_busy: mean(host.lines.none_busy_integral(now)),
+            lines_all_busy: mean(host.lines.all_busy_integral(now)),
             waiting_mean: (simulation.servers.node(ServerId(0)).waiting_for_line())
-                .map(|_| mean(site.waiting_for_line.integral(now))),
-            availability: mean(site.lifecycle.uptime(now)),
-            low_space_fraction: mean(site.occupancy.low_space.integral(now)),
-            first_low_space_secs: (site.occupancy.first_low_at)
+                .map(|_| mean(host.waiting_for_line.integral(now))),
+            availability: mean(host.lifecycle.uptime(now)),
+            low_space_fraction: mean(host.occupancy.low_space.integral(now)),
+            first_low_space_secs: (host.occupancy.first_low_at)
                 .map(|at| at.since(start).as_secs_f64()),
-            disk_mean: mean(site.occupancy.used.integral(now)),
-            disk_max: Bytes::new(site.occupancy.used.peak()),
-            imaging_busy: mean(site.renderer.busy_integral(now)),
+            disk_mean: mean(host.occupancy.used.integral(now)),
+            disk_max: Bytes::new(host.occupancy.used.peak()),
+            imaging_busy: mean(host.renderer.busy_integral(now)),
         });
         let lans = simulation.context.scenario.lans.iter().enumerate().map(|(index, lan)| {
             let bytes = simulation.lans.model().bytes_carried(index.into(), now);
@@ -717,15 +721,15 @@ impl MetricsCollector {
         let takeovers = &self.takeovers;
         let directions = self.outcomes.directions.each_ref();
         let name = |server: ServerId| scenario.server_name(server).to_owned();
-        let sites = scenario.sites();
+        let hosts = scenario.hosts();
         let carried_erlangs: f64 = resources.servers.iter().map(|it| it.lines_busy_mean).sum();
-        let mut handed_over = vec![0; sites.len()];
-        let mut helped = vec![0; sites.len()];
+        let mut handed_over = vec![0; hosts.len()];
+        let mut helped = vec![0; hosts.len()];
         for (&(requester, helper, ..), count) in takeovers {
             handed_over[requester.index()] += count;
             helped[helper.index()] += count;
         }
-        let servers = sites.iter().zip(&self.servers).zip(&resources.servers);
+        let servers = hosts.iter().zip(&self.servers).zip(&resources.servers);
         let servers = servers.enumerate().map(|(index, ((spec, counts), resources))| {
             let [calls, incoming_calls] = self.blocking.server_calls(index);
             record::ServerRecord {

@@ -108,7 +108,7 @@ impl OnTimeCounter {
         if job.direction != Direction::Outgoing {
             return job.arrived;
         }
-        let (send_at, hours) = &self.deferrals[job.flow as usize];
+        let (send_at, hours) = &self.deferrals[job.source as usize];
         due_time(self.start, job.arrived, *send_at, hours.as_ref())
     }
 
@@ -131,7 +131,8 @@ impl OnTimeCounter {
         // A job may fail before it is due.
         let duration = delivered_at.unwrap_or(now).max(due).since(due);
         let first_limit_met = self.limits.partition_point(|&limit| limit < duration);
-        for groups in iter::once(&mut self.directions).chain(&mut self.sources[job.flow as usize]) {
+        for groups in iter::once(&mut self.directions).chain(&mut self.sources[job.source as usize])
+        {
             let counts = &mut groups[job.direction as usize];
             counts.offered += 1;
             counts.max_observed = counts.max_observed.max(observed);
@@ -150,7 +151,8 @@ impl OnTimeCounter {
     /// Counts a job from outside the interval as offered and late for the limits in `missed`, and not
     /// at all for the others.
     pub(super) fn add_missed(&mut self, job: &Settlement, missed: Range<Span>) {
-        for groups in iter::once(&mut self.directions).chain(&mut self.sources[job.flow as usize]) {
+        for groups in iter::once(&mut self.directions).chain(&mut self.sources[job.source as usize])
+        {
             let counts = &mut groups[job.direction as usize].also_missed;
             counts.resize(self.limits.len(), 0);
             for (count, limit) in counts.iter_mut().zip(&self.limits) {
@@ -164,9 +166,13 @@ impl OnTimeCounter {
         self.service_levels(&self.directions)
     }
 
-    /// Returns the service levels of the source at index `flow`, given those of `all` faxes.
-    pub(super) fn results_of_source(&self, flow: usize, all: &[ServiceLevel]) -> Vec<ServiceLevel> {
-        if let Some(groups) = &self.sources[flow] {
+    /// Returns the service levels of the source at index `source`, given those of `all` faxes.
+    pub(super) fn results_of_source(
+        &self,
+        source: usize,
+        all: &[ServiceLevel],
+    ) -> Vec<ServiceLevel> {
+        if let Some(groups) = &self.sources[source] {
             return self.service_levels(groups);
         }
         let mut levels = all.to_vec();
@@ -174,7 +180,7 @@ impl OnTimeCounter {
             for (counts, direction) in
                 [outgoing, incoming, internal].into_iter().zip(Direction::ALL)
             {
-                if self.sole_directions[flow] != Some(direction) {
+                if self.sole_directions[source] != Some(direction) {
                     *counts = OnTimeCounts::default();
                 }
             }

@@ -72,10 +72,16 @@ impl OutcomeCounter {
         }
     }
 
-    fn update(&mut self, direction: Direction, flow: Option<u32>, change: impl Fn(&mut FaxTotals)) {
+    fn update(
+        &mut self,
+        direction: Direction,
+        source: Option<u32>,
+        change: impl Fn(&mut FaxTotals),
+    ) {
         change(&mut self.directions[direction as usize]);
-        let flow = flow.filter(|&flow| self.sole_directions[flow as usize] != Some(direction));
-        if let Some((totals, _)) = flow.and_then(|flow| self.sources.get_mut(flow as usize)) {
+        let source =
+            source.filter(|&source| self.sole_directions[source as usize] != Some(direction));
+        if let Some((totals, _)) = source.and_then(|source| self.sources.get_mut(source as usize)) {
             change(totals);
         }
     }
@@ -84,17 +90,17 @@ impl OutcomeCounter {
         self.sources.clear();
     }
 
-    pub(super) fn add_offer(&mut self, direction: Direction, flow: u32) {
-        self.update(direction, Some(flow), |totals| totals.jobs.offered += 1);
+    pub(super) fn add_offer(&mut self, direction: Direction, source: u32) {
+        self.update(direction, Some(source), |totals| totals.jobs.offered += 1);
     }
 
     /// Counts a fax that has no outcome when the run reaches its length.
     pub(super) fn add_in_flight(&mut self, job: &Settlement) {
-        self.update(job.direction, Some(job.flow), |totals| totals.jobs.in_flight += 1);
+        self.update(job.direction, Some(job.source), |totals| totals.jobs.in_flight += 1);
     }
 
     pub(super) fn add_late_fax(&mut self, job: &Settlement) {
-        self.update(job.direction, Some(job.flow), |totals| totals.late += 1);
+        self.update(job.direction, Some(job.source), |totals| totals.late += 1);
     }
 
     /// Counts a fax that is settled or no longer followed, and became due at `due`.
@@ -104,7 +110,7 @@ impl OutcomeCounter {
         job: &Settlement,
         due: impl FnOnce() -> Time,
     ) {
-        self.update(job.direction, Some(job.flow), |FaxTotals { jobs, .. }| match job.outcome {
+        self.update(job.direction, Some(job.source), |FaxTotals { jobs, .. }| match job.outcome {
             Some(Outcome::Delivered) => jobs.delivered += 1,
             Some(Outcome::Rejected) => jobs.rejected += 1,
             Some(Outcome::Failed) => jobs.failed += 1,
@@ -112,46 +118,46 @@ impl OutcomeCounter {
             None => jobs.pending += 1,
         });
         if job.outcome.is_none() && !job.has_result {
-            self.announce_duration(job.flow, due().max(job.arrived).since(job.arrived));
+            self.announce_duration(job.source, due().max(job.arrived).since(job.arrived));
             self.add_wait_for_result(now.since(job.arrived));
         }
     }
 
     pub(super) fn add_causes(&mut self, job: &Settlement, breakdown: &LatencyBreakdown) {
-        self.update(job.direction, Some(job.flow), |totals| totals.causes.add(breakdown));
+        self.update(job.direction, Some(job.source), |totals| totals.causes.add(breakdown));
     }
 
     /// Says which fax the next duration belongs to.
-    pub(super) const fn announce_duration(&mut self, flow: u32, deferral: Span) {
-        self.timed_fax = Some((flow, deferral));
+    pub(super) const fn announce_duration(&mut self, source: u32, deferral: Span) {
+        self.timed_fax = Some((source, deferral));
     }
 
     #[inline(never)]
     pub(super) fn add_delivery(&mut self, direction: Direction, duration: Span) {
-        let flow = self.timed_fax.take().map(|(flow, _)| flow);
-        self.update(direction, flow, |totals| totals.delivery_time.record(duration));
+        let source = self.timed_fax.take().map(|(source, _)| source);
+        self.update(direction, source, |totals| totals.delivery_time.record(duration));
     }
 
     #[inline(never)]
     pub(super) fn add_result(&mut self, direction: Direction, duration: Span) {
-        let flow = self.timed_fax.map(|(flow, _)| flow);
-        self.update(direction, flow, |totals| totals.result_time.record(duration));
+        let source = self.timed_fax.map(|(source, _)| source);
+        self.update(direction, source, |totals| totals.result_time.record(duration));
         self.add_wait_for_result(duration);
     }
 
     /// Counts `waited` as the result time of a fax that is stuck.
     pub(super) fn add_missing_result(&mut self, job: &Settlement, waited: Span) {
-        self.update(job.direction, Some(job.flow), |totals| totals.result_time.record(waited));
+        self.update(job.direction, Some(job.source), |totals| totals.result_time.record(waited));
     }
 
     pub(super) fn add_wait_for_result(&mut self, waited: Span) {
-        let Some((flow, deferral)) = self.timed_fax.take() else {
+        let Some((source, deferral)) = self.timed_fax.take() else {
             self.late_results += u64::from(waited > self.limits.late_after);
             return;
         };
-        if waited > self.limits.for_result(flow, deferral) {
+        if waited > self.limits.for_result(source, deferral) {
             self.late_results += 1;
-            if let Some((_, late_results)) = self.sources.get_mut(flow as usize) {
+            if let Some((_, late_results)) = self.sources.get_mut(source as usize) {
                 *late_results += 1;
             }
         }
@@ -160,8 +166,8 @@ impl OutcomeCounter {
     /// Returns the figures of each source, unless they are ignored. `record` has those of the directions.
     pub(super) fn by_source(&self, on_time: &OnTimeCounter, record: &Record) -> Vec<FaxStats> {
         let mut stats = Vec::new();
-        for (flow, (own, late_results)) in self.sources.iter().enumerate() {
-            let (totals, [delivery_time, result_time]) = match self.sole_directions[flow] {
+        for (source, (own, late_results)) in self.sources.iter().enumerate() {
+            let (totals, [delivery_time, result_time]) = match self.sole_directions[source] {
                 Some(direction) => (
                     &self.directions[direction as usize],
                     [record.delivery_time, record.result_time].map(|times| {
@@ -170,7 +176,7 @@ impl OutcomeCounter {
                 ),
                 None => (own, [&own.delivery_time, &own.result_time].map(SpanSample::statistics)),
             };
-            let times = match self.sole_directions[flow] {
+            let times = match self.sole_directions[source] {
                 Some(direction) => Arc::clone(&record.time_samples.directions[direction as usize]),
                 None => own.times(),
             };
@@ -182,7 +188,7 @@ impl OutcomeCounter {
                 result_time,
                 times,
                 causes: totals.causes.clone(),
-                within: on_time.results_of_source(flow, &record.within),
+                within: on_time.results_of_source(source, &record.within),
             });
         }
         stats

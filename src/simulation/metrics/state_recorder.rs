@@ -14,7 +14,7 @@ use crate::record::state_history::{
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::{Direction, Job, SubmissionState};
 use crate::simulation::observer::Observer;
-use crate::simulation::servers::site::Site;
+use crate::simulation::servers::host::Host;
 use crate::simulation::telephony::calls::CallKind;
 use crate::simulation::{Core, Simulation};
 
@@ -73,17 +73,17 @@ pub(crate) struct StateRecorder {
 impl StateRecorder {
     fn new(scenario: &Scenario) -> Self {
         let mut servers = Vec::new();
-        for site in scenario.sites() {
+        for host in scenario.hosts() {
             servers.push(ServerHistory {
-                lan: site.lan.id().index(),
-                capacity: site.disk,
-                low_water: site.low_water,
+                lan: host.lan.id().index(),
+                capacity: host.disk,
+                low_water: host.low_water,
                 waiting: Track::default(),
                 at_clients: Track::default(),
                 at_callers: Track::default(),
                 disk: Track::default(),
-                lines: vec![Track::default(); site.lines as usize],
-                name: site.name,
+                lines: vec![Track::default(); host.lines as usize],
+                name: host.name,
             });
         }
         let mut bridges = Vec::new();
@@ -177,14 +177,14 @@ impl StateRecorder {
     }
 
     fn sample_server(&mut self, run: &Core<'_, '_>, server: ServerId, now: u64) {
-        let site = &run.servers[server];
+        let host = &run.servers[server];
         let history = &mut self.history.servers[server.index()];
-        let used = site.station.disk.used();
+        let used = host.station.disk.used();
         let previous = &mut self.previous_samples[server.index()];
         if previous.stored.replace(used) != Some(used) {
             self.change_count += usize::from(history.disk.set(now, disk_level(history, used)));
         }
-        let lines = &site.lines;
+        let lines = &host.lines;
         let summary = [lines.busy(), lines.idle(), lines.in_service(), lines.assignments()];
         if previous.line_summary.replace(summary) == Some(summary) {
             return;
@@ -193,7 +193,7 @@ impl StateRecorder {
             let is_idle = lines.line(line) == LineState::Idle;
             if !(std::mem::replace(was_idle, is_idle) && is_idle) {
                 let track = &mut history.lines[line as usize];
-                self.change_count += usize::from(track.set(now, line_use(run, site, line)));
+                self.change_count += usize::from(track.set(now, line_use(run, host, line)));
             }
         }
     }
@@ -266,8 +266,8 @@ fn place_of(job: &Job) -> Option<Place> {
     })
 }
 
-fn line_use(run: &Core<'_, '_>, site: &Site, line: u32) -> LineUse {
-    let token = match site.lines.line(line) {
+fn line_use(run: &Core<'_, '_>, host: &Host, line: u32) -> LineUse {
+    let token = match host.lines.line(line) {
         LineState::Idle => return LineUse::Idle,
         LineState::Stuck | LineState::OutOfService | LineState::Hangs => return LineUse::Down,
         LineState::Busy(token) => token,
@@ -395,13 +395,13 @@ impl<O: Observer> Simulation<'_, O> {
             );
         }
         assert_eq!(recorder.previous_impairments, self.impairments(), "at {:?}", run.context.now);
-        for (site, history) in run.servers.iter().zip(&recorder.history.servers) {
-            let level = disk_level(history, site.station.disk.used());
+        for (host, history) in run.servers.iter().zip(&recorder.history.servers) {
+            let level = disk_level(history, host.station.disk.used());
             assert_eq!(history.disk.latest(), level, "the disk of {}", history.name);
             for (line, track) in (0..).zip(&history.lines) {
                 assert_eq!(
                     track.latest(),
-                    line_use(run, site, line),
+                    line_use(run, host, line),
                     "line {line} of {}",
                     history.name
                 );

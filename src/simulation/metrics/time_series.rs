@@ -45,11 +45,11 @@ struct TimeSeriesRecorder<'s> {
 
 impl<'s> TimeSeriesRecorder<'s> {
     fn new(scenario: &'s Scenario) -> Self {
-        let site_count = scenario.sites().len();
+        let host_count = scenario.hosts().len();
         let zeros = || [vec![0; INTERVAL_COUNT], vec![0; INTERVAL_COUNT]];
         Self {
             scenario,
-            takeovers: (0..site_count).map(|_| zeros()).collect(),
+            takeovers: (0..host_count).map(|_| zeros()).collect(),
             rejected_calls: vec![vec![0; INTERVAL_COUNT]; scenario.trunks.len()],
             slowest: Vec::new(),
             undelivered: CompactMap::new(),
@@ -149,9 +149,9 @@ struct IntegralSnapshot {
 impl IntegralSnapshot {
     fn capture(simulation: &Core<'_, '_>) -> Self {
         let now = simulation.context.now;
-        let servers = simulation.servers.iter().map(|site| {
-            let waiting = site.waiting_for_line.integral(now);
-            [site.lines.busy_integral(now), site.occupancy.used.integral(now), waiting]
+        let servers = simulation.servers.iter().map(|host| {
+            let waiting = host.waiting_for_line.integral(now);
+            [host.lines.busy_integral(now), host.occupancy.used.integral(now), waiting]
         });
         let lans = 0..simulation.context.scenario.lans.len();
         let bytes = |lan: usize| simulation.lans.model().bytes_carried(lan.into(), now).get();
@@ -227,12 +227,12 @@ fn run_sampled(
     let finished = simulation.core_mut().finish_measured(progress)?;
     let results = finished.results(scenario);
     let interval_nanos = measured_nanos as f64 / INTERVAL_COUNT as f64;
-    let sites = scenario.sites();
+    let hosts = scenario.hosts();
     // `metric` is an index into an entry of `IntegralSnapshot::servers`.
     let server_means = |server: usize, metric: usize| {
         interval_means(&snapshots, interval_nanos, |snapshot| snapshot.servers[server][metric])
     };
-    let servers = sites.iter().zip(recorder.takeovers).enumerate();
+    let servers = hosts.iter().zip(recorder.takeovers).enumerate();
     let servers = servers.map(|(server, (spec, [handed_over, helped]))| ServerSeries {
         name: spec.name.clone(),
         lines_busy: server_means(server, 0),

@@ -46,7 +46,7 @@ impl TimelineRecorder {
             blocked_calls: zeros.clone(),
             gave_up: zeros,
         };
-        let site_count = scenario.sites().len();
+        let host_count = scenario.hosts().len();
         Self {
             start_secs,
             interval_secs: (scenario.length.as_secs_f64() - start_secs) / INTERVAL_COUNT as f64,
@@ -54,12 +54,12 @@ impl TimelineRecorder {
             timeline: RunTimeline {
                 // One count for each `DeliveryClass`.
                 faxes: vec![[0; 4]; INTERVAL_COUNT],
-                servers: vec![empty_server_timeline; site_count],
+                servers: vec![empty_server_timeline; host_count],
                 calls: Some(Vec::new()),
                 voice_channels: vec![vec![0.0; INTERVAL_COUNT]; scenario.trunks.len()],
                 ..RunTimeline::default()
             },
-            busy_lines: vec![0; site_count],
+            busy_lines: vec![0; host_count],
             original_owners: BTreeMap::new(),
             last_settled: None,
             peer_call_starts: BTreeMap::new(),

@@ -23,14 +23,14 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns the idle lines of `server` that are reserved neither for callers nor for a peer's fax.
     pub(crate) fn unreserved_idle_lines(&self, server: ServerId) -> u32 {
-        let site = &self.0.servers[server];
+        let host = &self.0.servers[server];
         let incoming_only = self.0.context.scenario.line_use(server).incoming_only;
-        let for_callers = if site.caller_protection.is_enabled() {
-            site.lines.idle() - site.lines.idle_for_dials()
+        let for_callers = if host.caller_protection.is_enabled() {
+            host.lines.idle() - host.lines.idle_for_dials()
         } else {
             incoming_only.saturating_sub(self.0.telephony.incoming_calls_at(server))
         };
-        site.lines.idle().saturating_sub(site.station.volatile.promises.lines() + for_callers)
+        host.lines.idle().saturating_sub(host.station.volatile.reservations.lines() + for_callers)
     }
 
     /// Returns the number of faxes that `server` will dial when their lines' turnarounds end.
@@ -57,7 +57,7 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns the number of trunk channels that a call for `job` takes.
     pub(crate) fn channels_per_call(&self, job: JobId) -> u32 {
-        self.0.context.scenario.traffic[self.0.faxes.get(job).flow as usize].channels
+        self.0.context.scenario.traffic[self.0.faxes.get(job).source as usize].channels
     }
 
     /// Returns the faxes that lack only a line or a channel of `server`: those in its queue for a
@@ -65,7 +65,7 @@ impl<'r, 's> WaitFacts<'r, 's> {
     pub fn faxes_awaiting_line(&self, server: ServerId) -> Vec<JobId> {
         let faxes = &self.0.faxes;
         let scenario = self.0.context.scenario;
-        let destinations = &self.0.servers.controlling_site(server).station.destinations;
+        let destinations = &self.0.servers.controlling_host(server).station.destinations;
         let mut waiting = destinations.jobs_where(|(dialler, _)| *dialler == server);
         waiting.retain(|&job| {
             let to = faxes.get(job).facsimile;
@@ -81,7 +81,7 @@ impl<'r, 's> WaitFacts<'r, 's> {
     /// Returns `false` if there are no [`Self::faxes_awaiting_line`]. The answer depends only on the site
     /// that holds the node of `server`.
     pub(crate) fn may_have_faxes_awaiting_line(&self, server: ServerId) -> bool {
-        let station = &self.0.servers.controlling_site(server).station;
+        let station = &self.0.servers.controlling_host(server).station;
         station.node().waiting_for_line() != Some(0)
             || !station.destinations.jobs_where(|_| true).is_empty()
     }
@@ -151,9 +151,9 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns whether `server` has a renderer that has not been slow since its current task began.
     pub(crate) fn can_render(&self, server: ServerId) -> bool {
-        let site = &self.0.servers[server];
-        site.renderer.state(self.0.context.now) == ImagingState::Ready
-            && !site.renderer.is_slow_with_whole_queue()
+        let host = &self.0.servers[server];
+        host.renderer.state(self.0.context.now) == ImagingState::Ready
+            && !host.renderer.is_slow_with_whole_queue()
     }
 
     /// Returns the faxes whose upload has not begun, each with the server that it waits for.

@@ -289,7 +289,7 @@ impl ScopedCollector {
         self.metrics.earlier_failures += u64::from(missed_limits.end == Span::MAX);
         self.metrics.on_time.add_missed(job, missed_limits);
         if job.outcome == Some(Outcome::Delivered) && breakdown.spent.on(Cause::Down) > Span::ZERO {
-            self.metrics.outcomes.announce_duration(job.flow, Span::ZERO);
+            self.metrics.outcomes.announce_duration(job.source, Span::ZERO);
             self.metrics.outcomes.add_delivery(job.direction, now.since(job.arrived));
         }
     }

@@ -10,7 +10,7 @@ use crate::models::network::facsimile::t30::{CallTimes, longest_hold};
 use crate::models::network::facsimile::{Capabilities, V34Rate, negotiate};
 use crate::scenario::{Arrivals, Direction, DocumentSpec, Route, Scenario};
 use crate::simulation::faxes::traffic::sample_page_types;
-use crate::simulation::servers::site::{facsimile_capabilities, server_capabilities};
+use crate::simulation::servers::host::{facsimile_capabilities, server_capabilities};
 
 /// The number of documents drawn from a type whose pages are random.
 const SAMPLES: u32 = 400;

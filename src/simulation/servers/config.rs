@@ -1,6 +1,6 @@
 //! The properties of a server that do not change during a run.
 
-use super::site::server_capabilities;
+use super::host::server_capabilities;
 use crate::base::ids::{LanId, ServerId};
 use crate::base::units::{BitRate, Bytes, Span};
 use crate::models::network::facsimile::Capabilities;

@@ -1,7 +1,7 @@
 //! Applies each [`StationEffect`] of a station (a server's protocol node plus its resources) to the
 //! network models.
 
-use super::site::Site;
+use super::host::Host;
 use crate::base::ids::{JobId, Part as FailingPart, ServerId};
 use crate::base::units::Bytes;
 use crate::node::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
@@ -191,10 +191,10 @@ impl Core<'_, '_> {
     /// Updates the disk and line models from the station's state, and keeps job `id` alive while
     /// the station has data or reservations for it.
     fn sync_with_station(&mut self, server: ServerId, id: JobId) {
-        let Site { station, occupancy, lines, job_refs, .. } = &mut self.servers[server];
+        let Host { station, occupancy, lines, job_refs, .. } = &mut self.servers[server];
         occupancy.update(self.context.now, &station.disk);
-        lines.set_reserved(station.volatile.promises.lines());
-        if station.disk.has_or_is_receiving(id) || station.volatile.promises.contains_job(id) {
+        lines.set_reserved(station.volatile.reservations.lines());
+        if station.disk.has_or_is_receiving(id) || station.volatile.reservations.contains_job(id) {
             job_refs.entry(id).or_insert_with(|| self.faxes.reference(id));
         } else {
             job_refs.remove(&id);
@@ -204,9 +204,9 @@ impl Core<'_, '_> {
     /// Schedules the end of a diagnosis, in which a server checks the state of its own resources.
     #[inline]
     pub(super) fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
-        let site = &self.servers[server];
-        let incarnation = site.lifecycle.incarnation();
-        let at = self.context.now + site.config.diagnosis_time();
+        let host = &self.servers[server];
+        let incarnation = host.lifecycle.incarnation();
+        let at = self.context.now + host.config.diagnosis_time();
         let job_ref = request.subject.job().map(|job| self.faxes.reference(job));
         let diagnosis = self.servers.diagnoses.insert((request, incarnation, job_ref)) as u32;
         let event = SimEvent::DiagnosisDone { server, diagnosis };
@@ -221,23 +221,23 @@ impl Core<'_, '_> {
 
     pub(crate) fn on_diagnosis_done(&mut self, server: ServerId, diagnosis: u32) {
         let (request, incarnation, _) = self.servers.diagnoses.remove(diagnosis as usize);
-        let site = &self.servers[server];
+        let host = &self.servers[server];
         // Ignore a diagnosis that was started before a crash.
-        if site.lifecycle.incarnation() == incarnation {
+        if host.lifecycle.incarnation() == incarnation {
             let must_decline = matches!(request.subject, DiagnosisReason::Peer { .. })
                 && self.is_withheld_from_peers(server);
             let has_no_trunk = must_decline
-                || site.config.only_receives()
+                || host.config.only_receives()
                 || !self.outages.down().is_empty()
                     && self.telephony.trunks().cut_off_by(server).is_some();
             let readings = ResourceReadings {
-                imaging: site.renderer.state(self.context.now),
-                lines_in_service: if has_no_trunk || !site.lines.has_working_line() {
+                imaging: host.renderer.state(self.context.now),
+                lines_in_service: if has_no_trunk || !host.lines.has_working_line() {
                     0
                 } else {
-                    site.lines.in_service_for_dials()
+                    host.lines.in_service_for_dials()
                 },
-                client_only_lines: site.config.own_lines(),
+                client_only_lines: host.config.own_lines(),
                 spares_last_line: request
                     .subject
                     .job()

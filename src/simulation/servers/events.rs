@@ -1,9 +1,9 @@
 //! Dispatches events to stations, and implements the environment that a station sees. A station is
 //! a server's protocol node plus its resources.
 
+use super::host::Host;
 use super::loop_guard::{ChainGuard, LoopGuard};
 use super::renderer::Renderer;
-use super::site::Site;
 use crate::base::engine::{EventKey, RandomStream, RandomStreams};
 use crate::base::ids::{FacsimileId, JobId, ServerId};
 use crate::base::units::{Bytes, Span, Time};
@@ -29,7 +29,7 @@ use crate::simulation::{Context, Core};
 
 /// Output buffers and random streams for stepping the stations.
 pub(crate) struct StepState {
-    /// For each site (a server or the shared queue), the stream from which its node's random
+    /// For each host (a server or the shared queue), the stream from which its node's random
     /// choices are drawn.
     choice_streams: Vec<RandomStream>,
     /// The random choices of the last step, or `None` if the observer does not follow steps.
@@ -64,7 +64,7 @@ impl StepState {
     ) -> Self {
         let choice_stream = |name: &str| streams.stream(&format!("choices {name}"));
         let choice_streams =
-            scenario.sites().iter().map(|spec| choice_stream(&spec.name)).collect();
+            scenario.hosts().iter().map(|spec| choice_stream(&spec.name)).collect();
         let (actions, effects) = Default::default();
         Self {
             choice_streams,
@@ -109,7 +109,7 @@ impl Core<'_, '_> {
         let shared_store_space =
             self.context.shared_store_of(server).map(|store| self.servers.disk(store).free());
         let Self { context, servers, step_state, faxes, telephony, .. } = self;
-        let Site { station, lines, renderer, config, dial_preparations, .. } = &mut servers[server];
+        let Host { station, lines, renderer, config, dial_preparations, .. } = &mut servers[server];
         let Context { scenario, assumptions, now, .. } = context;
         let first_effect = step_state.effects.len();
         let now = *now;
@@ -141,9 +141,9 @@ impl Core<'_, '_> {
     /// Like [`Self::step_node`], without copying the input.
     #[inline(always)]
     pub(crate) fn step_node_with(&mut self, server: ServerId, input: &Input) {
-        let site = &self.servers[server];
-        if site.is_responsive()
-            && !site.config.reorders_dials()
+        let host = &self.servers[server];
+        if host.is_responsive()
+            && !host.config.reorders_dials()
             && self.servers.dispatcher().is_none()
         {
             self.run_step(server, input);
@@ -198,13 +198,13 @@ impl Core<'_, '_> {
             self.step_state.actions.truncate(first_action);
         }
         let waiting = self.servers.node(server).waiting_for_line();
-        let site = &mut self.servers[server];
+        let host = &mut self.servers[server];
         if let Some(waiting) = waiting {
-            site.waiting_for_line.set(self.context.now, waiting as u64);
+            host.waiting_for_line.set(self.context.now, waiting as u64);
         }
         let needs_turnarounds = waiting != Some(0)
-            && site.config.behaviour().turnaround.before_dial.duration > Span::ZERO;
-        if site.config.reorders_dials() {
+            && host.config.behaviour().turnaround.before_dial.duration > Span::ZERO;
+        if host.config.reorders_dials() {
             self.index_job_of(server, input);
         }
         if self.context.assumptions.has_queue {
@@ -501,7 +501,7 @@ impl Environment for SimEnvironment<'_> {
 
     fn trunks_are_full(&self, job: JobId) -> bool {
         let job = self.faxes.get(job);
-        let channels = self.scenario.traffic[job.flow as usize].channels;
+        let channels = self.scenario.traffic[job.source as usize].channels;
         match self.admission() {
             Some(admission) => admission.must_wait(channels, job.was_queued),
             None => self.telephony.trunks_are_full(self.server, channels),
@@ -512,7 +512,7 @@ impl Environment for SimEnvironment<'_> {
     fn lacks_channels_for(&self, job: JobId) -> bool {
         self.telephony.trunks().has_multi_channel_calls() && self.faxes.is_alive(job) && {
             let job = self.faxes.get(job);
-            let channels = self.scenario.traffic[job.flow as usize].channels;
+            let channels = self.scenario.traffic[job.source as usize].channels;
             job.direction == Direction::Outgoing
                 && channels > 1
                 && self.telephony.trunks_are_full(self.server, channels)

@@ -96,9 +96,10 @@ impl Core<'_, '_> {
         let job = self.faxes.get(id);
         let Handover { from: requester, to: helper, medium, .. } = handover;
         if handover.header().purpose != HandoverPurpose::Mirror
-            && let (counted, flow, Some((_, cause))) = (job.counted, job.flow, job.help_request)
+            && let (counted, source, Some((_, cause))) = (job.counted, job.source, job.help_request)
         {
-            let takeover = Takeover { job: id, flow, asker: requester, helper, cause, way: medium };
+            let takeover =
+                Takeover { job: id, source, asker: requester, helper, cause, way: medium };
             self.emit_if_counted(counted, TraceEvent::Takeover(takeover));
         }
     }

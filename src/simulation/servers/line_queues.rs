@@ -37,7 +37,7 @@ impl Servers<'_> {
     /// Returns a free number whose queued faxes are waiting for a line of `server`.
     #[inline]
     pub(crate) fn destination_awaiting_line(&self, server: ServerId) -> Option<FacsimileId> {
-        self.controlling_site(server).station.destinations.first_awaiting_line()
+        self.controlling_host(server).station.destinations.first_awaiting_line()
     }
 
     #[inline]

@@ -3,7 +3,7 @@
 //! The models add delays and collect metrics.
 //!
 //! `events` passes events to a station, and `effects` applies the resulting effects to the models.
-//! `site` holds the state of one server, with its `config`, `lifecycle` and `renderer`. `steps` executes
+//! `host` holds the state of one server, with its `config`, `lifecycle` and `renderer`. `steps` executes
 //! those that are observed or crash. The other modules cover `timers`, the `pages` of a call,
 //! transfers to peers (`handover`), broadcast images (`shared_images`), the disk of the shared
 //! queue (`shared_store`), the `standby` servers and the baseline with a central
@@ -15,6 +15,7 @@ mod dispatcher;
 pub(crate) mod effects;
 pub(crate) mod events;
 pub(crate) mod handover;
+pub(crate) mod host;
 pub(crate) mod lifecycle;
 mod line_queues;
 mod loop_guard;
@@ -25,7 +26,6 @@ pub(crate) mod roles;
 pub(crate) mod shared_images;
 mod shared_spool;
 pub(crate) mod shared_store;
-pub(crate) mod site;
 pub(crate) mod standby;
 mod steps;
 pub(crate) mod takeovers;
@@ -51,13 +51,13 @@ use crate::scenario::{Fault, PeerTopology, Scenario};
 use crate::simulation::telephony::caller_protection::CallerProtection;
 use custom_requests::{BlindSpots, CustomRequests};
 use dispatcher::Dispatcher;
-use site::Site;
+use host::Host;
 use standby::Standbys;
 
 /// The servers of a run. Indexing with a [`ServerId`] gives the state of one.
 pub(crate) struct Servers<'s> {
     /// The servers, followed by the shared queue if there is one.
-    sites: Vec<Site>,
+    hosts: Vec<Host>,
     changed: ChangeLog<ServerId>,
     peers: PeerTopology<'s>,
     standbys: Standbys<'s>,
@@ -78,29 +78,29 @@ impl<'s> Servers<'s> {
         nodes: Vec<DynNode>,
     ) -> Self {
         let mut nodes = nodes.into_iter();
-        let mut sites = Vec::new();
+        let mut hosts = Vec::new();
         for (spec, setup) in scenario.servers.iter().zip(setups) {
             let mirrors = if policy.assumptions().copies > 1 { &setup.peers[..] } else { &[] };
             let config = ServerConfig::of_server(scenario, setup.id, mirrors);
-            let mut site = Site::new(spec, config, nodes.next(), policy);
+            let mut host = Host::new(spec, config, nodes.next(), policy);
             let incoming_only = scenario.line_use(setup.id).incoming_only;
-            site.lines.keep_for_callers(incoming_only);
+            host.lines.keep_for_callers(incoming_only);
             let assumptions = policy.assumptions();
             // A pool ignores `own-lines`.
             let has_stated_reserve =
                 incoming_only > 0 || spec.own_lines > 0 && !assumptions.one_dispatcher;
             if assumptions.protects_callers && scenario.protect_callers && !has_stated_reserve {
-                site.caller_protection = CallerProtection::enabled();
+                host.caller_protection = CallerProtection::enabled();
             }
-            sites.push(site);
+            hosts.push(host);
         }
-        if let Some(queue) = scenario.sites().get(setups.len()) {
-            sites.push(Site::new(queue, ServerConfig::of_queue(queue), nodes.next(), policy));
+        if let Some(queue) = scenario.hosts().get(setups.len()) {
+            hosts.push(Host::new(queue, ServerConfig::of_queue(queue), nodes.next(), policy));
         }
         let dispatcher =
-            policy.assumptions().one_dispatcher.then(|| Box::new(Dispatcher::new(sites.len())));
+            policy.assumptions().one_dispatcher.then(|| Box::new(Dispatcher::new(hosts.len())));
         Self {
-            sites,
+            hosts,
             changed: ChangeLog::default(),
             peers,
             dispatcher,
@@ -114,18 +114,18 @@ impl<'s> Servers<'s> {
         self.custom_requests.as_deref().map_or_default(CustomRequests::blind_spots)
     }
 
-    /// Returns the number of sites, which includes the shared queue.
+    /// Returns the number of hosts, which includes the shared queue.
     pub(crate) const fn len(&self) -> usize {
-        self.sites.len()
+        self.hosts.len()
     }
 
-    /// Iterates over the IDs of all sites.
+    /// Iterates over the IDs of all hosts.
     pub(crate) fn ids(&self) -> impl Iterator<Item = ServerId> + use<> {
-        (0..self.sites.len()).map(ServerId::from)
+        (0..self.hosts.len()).map(ServerId::from)
     }
 
-    pub(crate) fn iter(&self) -> impl Iterator<Item = &Site> {
-        self.sites.iter()
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Host> {
+        self.hosts.iter()
     }
 
     pub(crate) fn peers_of(&self, server: ServerId) -> Vec<ServerId> {
@@ -141,8 +141,8 @@ impl<'s> Servers<'s> {
         &self.diagnoses[diagnosis as usize].0
     }
 
-    /// Replaces the contents of `servers` with the sites that may have changed since the previous call,
-    /// in order. A move of an ideal pool's node from site to site does not count.
+    /// Replaces the contents of `servers` with the hosts that may have changed since the previous call,
+    /// in order. A move of an ideal pool's node from host to host does not count.
     pub(crate) fn take_changed(&mut self, servers: &mut Vec<ServerId>) {
         let all = self.ids();
         self.changed.take(servers, all);
@@ -152,16 +152,16 @@ impl<'s> Servers<'s> {
 
     /// Panics unless all stored bytes and reserved lines are accounted for.
     pub(crate) fn audit(&self) {
-        self.sites.iter().for_each(Site::audit);
+        self.hosts.iter().for_each(Host::audit);
     }
 
     pub(crate) fn reset_metrics(&mut self, now: Time) {
-        for site in &mut self.sites {
-            site.occupancy.reset(now);
-            site.renderer.reset_metrics(now);
-            site.lines.reset_measures(now);
-            site.waiting_for_line.reset(now);
-            site.lifecycle.reset_metrics(now);
+        for host in &mut self.hosts {
+            host.occupancy.reset(now);
+            host.renderer.reset_metrics(now);
+            host.lines.reset_measures(now);
+            host.waiting_for_line.reset(now);
+            host.lifecycle.reset_metrics(now);
         }
     }
 
@@ -233,23 +233,23 @@ impl<'s> Servers<'s> {
     /// Returns the node of `server`, or the dispatcher in an ideal pool.
     #[inline]
     pub(crate) fn node(&self, server: ServerId) -> &DynNode {
-        self.controlling_site(server).station.node()
+        self.controlling_host(server).station.node()
     }
 }
 
 impl Index<ServerId> for Servers<'_> {
-    type Output = Site;
+    type Output = Host;
 
     #[inline]
-    fn index(&self, server: ServerId) -> &Site {
-        &self.sites[server.index()]
+    fn index(&self, server: ServerId) -> &Host {
+        &self.hosts[server.index()]
     }
 }
 
 impl IndexMut<ServerId> for Servers<'_> {
     #[inline]
-    fn index_mut(&mut self, server: ServerId) -> &mut Site {
+    fn index_mut(&mut self, server: ServerId) -> &mut Host {
         self.changed.note(server);
-        &mut self.sites[server.index()]
+        &mut self.hosts[server.index()]
     }
 }

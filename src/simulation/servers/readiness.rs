@@ -61,8 +61,8 @@ impl Servers<'_> {
 
     /// Returns the most free space on any server that accepts jobs.
     pub(super) fn max_free_space(&self) -> Bytes {
-        let sites = self.iter().filter(|site| site.accepts_jobs());
-        sites.map(|site| site.station.disk.free()).max().unwrap_or_default()
+        let hosts = self.iter().filter(|host| host.accepts_jobs());
+        hosts.map(|host| host.station.disk.free()).max().unwrap_or_default()
     }
 
     /// Returns the outcome of a call to `server`, given that it does not answer.
@@ -76,8 +76,8 @@ impl Servers<'_> {
 
     /// Whether `server` is in service for callers, although its lines may all be busy.
     pub(crate) fn can_be_called(&self, server: ServerId) -> bool {
-        let site = &self[server];
-        site.accepts_jobs() && site.can_call() && site.lines.in_service() > 0
+        let host = &self[server];
+        host.accepts_jobs() && host.can_call() && host.lines.in_service() > 0
     }
 
     pub(crate) fn capabilities_between(&self, from: ServerId, to: ServerId) -> Capabilities {

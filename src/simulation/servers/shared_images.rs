@@ -114,9 +114,9 @@ impl Servers<'_> {
     #[inline(always)]
     fn recipient_encoding(&self, scenario: &Scenario, server: ServerId, job: &Job) -> Coding {
         let spec = &scenario.facsimiles[job.facsimile.index()];
-        let site = &self[server];
-        if spec.in_directory || site.known_facsimiles.contains(&job.facsimile) {
-            negotiate(site.config.capabilities(), super::site::facsimile_capabilities(spec)).coding
+        let host = &self[server];
+        if spec.in_directory || host.known_facsimiles.contains(&job.facsimile) {
+            negotiate(host.config.capabilities(), super::host::facsimile_capabilities(spec)).coding
         } else {
             Coding::Mh
         }

@@ -62,7 +62,7 @@ impl Core<'_, '_> {
         let mut failed = Vec::new();
         for &part in &self.servers.standbys.machines.down {
             let affected = self.servers.affected_part(part);
-            let is_of_role = affected.server().and_then(|site| scenario.standby(site)).is_none();
+            let is_of_role = affected.server().and_then(|host| scenario.standby(host)).is_none();
             if is_of_role && !failed.contains(&affected) {
                 failed.push(affected);
             }

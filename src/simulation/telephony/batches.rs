@@ -112,17 +112,17 @@ impl Core<'_, '_> {
         let batch = call.batch?;
         let rest = Batch { remaining: batch.remaining.checked_sub(1)?, ..batch };
         let current = self.faxes.get(call.job());
-        let channels = |flow: u32| self.context.scenario.traffic[flow as usize].channels;
+        let channels = |source: u32| self.context.scenario.traffic[source as usize].channels;
         let can_join = |&(job, (server, _)): &(JobId, &(ServerId, _))| {
             let job = self.faxes.get(job);
             *server == call.server
                 && !self.has_wrong_number(job.id)
                 && job.due.max(job.arrived) <= batch.closes_at
                 && job.expires.is_none_or(|at| at > self.context.now)
-                && channels(job.flow) == channels(current.flow)
+                && channels(job.source) == channels(current.source)
                 && next_window_opening(self.context.scenario, job, self.context.now).is_none()
         };
-        let destinations = &self.servers.controlling_site(call.server).station.destinations;
+        let destinations = &self.servers.controlling_host(call.server).station.destinations;
         destinations.queued_for(current.facsimile).find(can_join).map(|(job, _)| (job, rest))
     }
 }

@@ -77,7 +77,7 @@ impl<'s> Core<'s, '_> {
     pub(super) fn route_incoming_call(&mut self, id: JobId) -> BalancerRoute<'s> {
         let job = self.faxes.get(id);
         let group =
-            &self.context.scenario.dialled_number(job.flow, job.client, job.dials).servers[..];
+            &self.context.scenario.dialled_number(job.source, job.client, job.dials).servers[..];
         let is_plain = self.telephony.balancers.is_none()
             && !self.context.scenario.has_standby()
             && self.outages.down().is_empty();
@@ -151,8 +151,8 @@ impl<'s> Core<'s, '_> {
         let mut members = SmallVec::new();
         for &listed in &spec.servers {
             let server = self.servers.acting_server(listed);
-            let site = &self.servers[server];
-            let responds = site.is_responsive() && access.failed_hop(server, place).is_none();
+            let host = &self.servers[server];
+            let responds = host.is_responsive() && access.failed_hop(server, place).is_none();
             let mut incoming_calls = 0;
             if spec.routing == Routing::LeastBusy {
                 let calls = self.telephony.calls.of_server(server);
@@ -162,7 +162,7 @@ impl<'s> Core<'s, '_> {
                 server,
                 responds,
                 is_healthy: responds && access.failed_service_check(server).is_none(),
-                is_drained: site.lifecycle.is_draining(),
+                is_drained: host.lifecycle.is_draining(),
                 incoming_calls,
             });
         }

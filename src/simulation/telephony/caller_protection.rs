@@ -16,7 +16,7 @@ use crate::base::ids::{JobId, ServerId, TrunkId};
 use crate::base::units::{Span, Time};
 use crate::models::network::pstn::CallerReserve;
 use crate::record::causes::Cause;
-use crate::simulation::servers::site::Site;
+use crate::simulation::servers::host::Host;
 use crate::simulation::{Core, SimEvent};
 
 /// The time between two samples of the load.
@@ -109,7 +109,7 @@ impl CallerProtection {
     }
 }
 
-impl Site {
+impl Host {
     /// Returns whether the server protects callers, and has a single idle line that is not reserved.
     pub(crate) fn has_only_last_line(&self) -> bool {
         self.caller_protection.load.is_some() && self.lines.idle() == self.lines.reserved() + 1
@@ -275,7 +275,8 @@ impl Core<'_, '_> {
     fn overdue_at(&self, id: JobId) -> Time {
         let job = self.faxes.get(id);
         let divisor = if self.is_pool() { POOL_OVERDUE_DIVISOR } else { OVERDUE_DIVISOR };
-        job.due + Span::from_nanos(self.context.scenario.late_limit(job.flow).as_nanos() / divisor)
+        job.due
+            + Span::from_nanos(self.context.scenario.late_limit(job.source).as_nanos() / divisor)
     }
 }
 

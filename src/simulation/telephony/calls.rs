@@ -26,7 +26,7 @@ use crate::simulation::connections::Connection;
 use crate::simulation::faxes::jobs::ReadState;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::observer::{CallParties, FinishedCall, TraceEvent};
-use crate::simulation::servers::{Servers, site};
+use crate::simulation::servers::{Servers, host};
 use crate::simulation::{Context, Core, SimEvent};
 
 /// The time for which a SIP call waits for any response: Timer B, 64 times T1 (RFC 3261, 17.1.1.2).
@@ -445,7 +445,7 @@ impl Core<'_, '_> {
         };
         let capabilities = negotiate(
             self.servers[server].config.capabilities(),
-            site::facsimile_capabilities(&self.context.scenario.facsimiles[facsimile.index()]),
+            host::facsimile_capabilities(&self.context.scenario.facsimiles[facsimile.index()]),
         );
         self.faxes.get_mut(id).coding = capabilities.coding;
         self.accounts().record_overflow_cause(id, server, &route);

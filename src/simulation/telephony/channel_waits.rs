@@ -78,9 +78,9 @@ impl TurnaroundAdmission<'_> {
 
 impl Core<'_, '_> {
     fn admission(&self, server: ServerId) -> TurnaroundAdmission<'_> {
-        let site = &self.servers[server];
-        let lines = &site.lines;
-        let preparations = site.dial_preparations;
+        let host = &self.servers[server];
+        let lines = &host.lines;
+        let preparations = host.dial_preparations;
         TurnaroundAdmission { server, telephony: &self.telephony, lines, preparations }
     }
 
@@ -93,13 +93,13 @@ impl Core<'_, '_> {
     /// Spends a credit on the dial of `job`, for which a channel is idle, and returns whether it
     /// did. No fax is dialled sooner than one turnaround after it became due.
     pub(super) fn spend_credit(&mut self, server: ServerId, job: JobId) -> bool {
-        let site = &self.servers[server];
-        if site.dial_preparations.credits == 0 {
+        let host = &self.servers[server];
+        if host.dial_preparations.credits == 0 {
             return false;
         }
         let fax = self.faxes.get(job);
         let has_waited = fax.due.max(fax.arrived)
-            + site.config.behaviour().turnaround.before_dial.duration
+            + host.config.behaviour().turnaround.before_dial.duration
             <= self.context.now;
         // Credits are left over if their faxes have expired or gone to a peer.
         let still_needed = self.servers.queued_faxes(&self.context, server);
@@ -131,13 +131,13 @@ impl Core<'_, '_> {
 
     /// Starts turnarounds in advance for the faxes that are waiting for a trunk channel.
     pub(crate) fn start_advance_turnarounds(&mut self, server: ServerId) {
-        let site = &self.servers[server];
-        let duration = site.config.behaviour().turnaround.before_dial.duration;
-        if duration == Span::ZERO || !site.can_call() || !self.telephony.trunks_are_full(server, 1)
+        let host = &self.servers[server];
+        let duration = host.config.behaviour().turnaround.before_dial.duration;
+        if duration == Span::ZERO || !host.can_call() || !self.telephony.trunks_are_full(server, 1)
         {
             return;
         }
-        let DialPreparations { in_advance, credits, .. } = site.dial_preparations;
+        let DialPreparations { in_advance, credits, .. } = host.dial_preparations;
         let unprepared =
             self.servers.queued_faxes(&self.context, server).saturating_sub(in_advance + credits);
         for _ in 0..unprepared.min(self.admission(server).surplus_lines()) {

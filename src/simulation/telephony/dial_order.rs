@@ -99,7 +99,7 @@ impl Core<'_, '_> {
     /// line. Otherwise a fax would lose its turn by waiting for a batch or a retry.
     pub(crate) fn dial_after_call(&mut self, server: ServerId, job: JobId) {
         let to = self.faxes.get(job).facsimile;
-        let queued = self.servers.controlling_site(server).station.destinations.first(to);
+        let queued = self.servers.controlling_host(server).station.destinations.first(to);
         let queued = queued.map(|job| (self.faxes.get(job).dial_priority, job));
         let waiter = self.most_urgent_waiter(server);
         let is_first = queued.is_some_and(|queued| waiter.is_none_or(|waiter| queued < waiter));

@@ -114,7 +114,8 @@ impl Core<'_, '_> {
         let access = self.detection.access();
         let has_room = |trunk| {
             self.telephony.trunks.idle_for_callers(trunk)
-                >= self.context.scenario.traffic[self.faxes.get(search.job).flow as usize].channels
+                >= self.context.scenario.traffic[self.faxes.get(search.job).source as usize]
+                    .channels
         };
         if let Some(trunk) = access.silent_trunk_on_the_way(server, route.number, &has_room) {
             search.lost_at.get_or_insert(Part::Trunk(trunk));
@@ -122,8 +123,8 @@ impl Core<'_, '_> {
         if search.lost_at.is_some() || !route.leads_to(server, access) {
             return None;
         }
-        let site = &self.servers[server];
-        if !site.accepts_jobs() || !site.can_call() {
+        let host = &self.servers[server];
+        if !host.accepts_jobs() || !host.can_call() {
             return None;
         }
         self.record_call_offered(LineGroup::Server(server));

@@ -128,11 +128,11 @@ impl Core<'_, '_> {
     /// Whether `server` has a spare line, but may lack the channels for the calls that it plans.
     /// A server without a working trunk has no use for a channel that is released.
     fn is_short_of_channels(&self, server: ServerId) -> bool {
-        let site = &self.servers[server];
-        let lines = site.lines.spare() + site.dial_preparations.pending;
+        let host = &self.servers[server];
+        let lines = host.lines.spare() + host.dial_preparations.pending;
         let calls =
-            planned_calls(self.context.assumptions.has_queue, site.config.behaviour(), lines);
-        site.lines.spare() > 0
+            planned_calls(self.context.assumptions.has_queue, host.config.behaviour(), lines);
+        host.lines.spare() > 0
             && !self.telephony.trunks.has_channels_for(server, calls)
             && !self.telephony.trunks.is_cut_off(server)
     }
@@ -163,7 +163,7 @@ impl Core<'_, '_> {
         let next =
             if has_own_queue { self.next_job_for_line(server) } else { node.next_for_line() };
         let Some((_, job)) = next.filter(|&(_, job)| self.faxes.is_alive(job)) else { return };
-        let channels = self.context.scenario.traffic[self.faxes.get(job).flow as usize].channels;
+        let channels = self.context.scenario.traffic[self.faxes.get(job).source as usize].channels;
         let servers = if has_own_queue {
             server.index()..server.index() + 1
         } else {
@@ -201,7 +201,7 @@ impl Core<'_, '_> {
 
     fn line_demand(&self, server: ServerId) -> LineDemand {
         let node = self.servers.node(server);
-        let station = &self.servers.controlling_site(server).station;
+        let station = &self.servers.controlling_host(server).station;
         let destination = self.servers.destination_awaiting_line(server);
         LineDemand {
             spare_lines: self.spare_lines(server),

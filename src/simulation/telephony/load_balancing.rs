@@ -51,7 +51,7 @@ impl Balancers {
 
     /// Returns the index of the balancer behind the number that `job` has last dialled.
     pub(super) fn dialled(&self, job: &Job) -> Option<usize> {
-        let alternatives = &self.by_traffic[job.flow as usize];
+        let alternatives = &self.by_traffic[job.source as usize];
         match dialled_number_index(alternatives.len(), job.dials) {
             0 => self.by_client[job.client.index()],
             number => alternatives[number - 1],

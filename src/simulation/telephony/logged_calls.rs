@@ -18,7 +18,7 @@ impl Core<'_, '_> {
     pub(crate) fn wait_for_preceding_fax(&mut self, server: ServerId, job: JobId) -> bool {
         let row = self.faxes.logged_calls(job).and_then(|calls| calls.preceding);
         let Some(preceding) =
-            row.and_then(|row| self.faxes.job_of_row(self.faxes.get(job).flow, row))
+            row.and_then(|row| self.faxes.job_of_row(self.faxes.get(job).source, row))
         else {
             return false;
         };

@@ -71,13 +71,13 @@ pub(crate) struct Telephony {
 
 impl Telephony {
     /// Creates the idle telephone network of `scenario`.
-    pub(crate) fn new(scenario: &Scenario, site_count: usize, streams: &RandomStreams) -> Self {
+    pub(crate) fn new(scenario: &Scenario, host_count: usize, streams: &RandomStreams) -> Self {
         let facsimiles = scenario.facsimiles.iter().enumerate().map(|(index, spec)| {
             FacsimileState::new(spec.lines, scenario.person_answers(index.into()))
         });
         Self {
-            calls: ConnectionTable::new(site_count),
-            turnarounds: ConnectionTable::new(site_count),
+            calls: ConnectionTable::new(host_count),
+            turnarounds: ConnectionTable::new(host_count),
             holds: NumberHolds::new(),
             trunks: TrunkTable::new(scenario, streams),
             numbers: numbers::NumberTable::new(scenario),

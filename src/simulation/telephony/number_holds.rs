@@ -36,13 +36,13 @@ impl Core<'_, '_> {
     /// Ends the hold of `job`, unless the server holds numbers during retries and has one planned.
     pub(crate) fn release_hold_without_retry(&mut self, server: ServerId, job: JobId) {
         let Some(hold) = self.telephony.holds.get(&(job, server)) else { return };
-        let site = &self.servers[server];
+        let host = &self.servers[server];
         let has_retry = hold.timeout.is_some()
-            || site.station.volatile.timers.contains_key(&Timer::Redial(job));
+            || host.station.volatile.timers.contains_key(&Timer::Redial(job));
         // A machine with several lines stands for many numbers.
         let to = &self.context.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
         let shares_number = to.lines == 1 && !self.has_wrong_number(job);
-        if !(site.config.behaviour().hold_number_during_retry && has_retry && shares_number) {
+        if !(host.config.behaviour().hold_number_during_retry && has_retry && shares_number) {
             self.release_hold(server, job);
         }
     }

@@ -24,7 +24,7 @@ impl NumberTable {
     /// Returns the number of the latest call for an incoming `fax`.
     #[inline]
     pub(super) fn dialled(&self, fax: &Job) -> FaxNumber {
-        let alternatives = &self.by_traffic[fax.flow as usize];
+        let alternatives = &self.by_traffic[fax.source as usize];
         match dialled_number_index(alternatives.len(), fax.dials) {
             0 => self.by_client[fax.client.index()],
             number => alternatives[number - 1],

@@ -22,9 +22,9 @@ impl Core<'_, '_> {
     pub(crate) fn apply_retry_rules(&mut self, call: &Call, end: CallEnd) -> CallEnd {
         let server = call.server;
         let id = call.job();
-        let site = &self.servers[server];
-        let behaviour = site.config.behaviour();
-        let has_crashed = site.lifecycle.is_stopped();
+        let host = &self.servers[server];
+        let behaviour = host.config.behaviour();
+        let has_crashed = host.lifecycle.is_stopped();
         if end == CallEnd::Complete && !has_crashed {
             return end;
         }

@@ -32,7 +32,7 @@ impl PostponedDials {
 
 /// Returns when the send window of `job` next opens, or `None` if it may be sent now.
 pub(crate) fn next_window_opening(scenario: &Scenario, job: &Job, now: Time) -> Option<Time> {
-    let next = scenario.traffic[job.flow as usize].hours.as_ref()?.next(scenario.start, now);
+    let next = scenario.traffic[job.source as usize].hours.as_ref()?.next(scenario.start, now);
     (next > now).then_some(next)
 }
 

@@ -25,7 +25,7 @@ impl Core<'_, '_> {
         {
             return None;
         }
-        let reservations = &self.servers[to].station.volatile.promises;
+        let reservations = &self.servers[to].station.volatile.reservations;
         let reserved_job = handover_job.filter(|&job| reservations.get(from, job).to_be_called);
         let far_lines = &self.servers[to].lines;
         let available_far_lines =

@@ -248,7 +248,7 @@ impl TrunkTable {
             by_server.extend(servers().map(|server| scenario.trunks_of(server).collect()));
         }
         let max_channels_per_call =
-            scenario.traffic.iter().map(|flow| flow.channels).max().unwrap_or(1);
+            scenario.traffic.iter().map(|source| source.channels).max().unwrap_or(1);
         Self {
             trunks: trunks.collect(),
             pools: TrunkPools::new(scenario, &by_server, max_channels_per_call),
@@ -735,7 +735,7 @@ impl Telephony {
 
 /// The channels of new calls.
 impl Telephony {
-    /// Selects a trunk of `server` for a call, which needs one channel unless the traffic flow of
+    /// Selects a trunk of `server` for a call, which needs one channel unless the traffic source of
     /// `job` specifies more.
     fn find_trunk_route(
         &self,
@@ -748,7 +748,7 @@ impl Telephony {
         if trunks.by_server.is_empty() {
             return TrunkRoute::NoTrunk;
         }
-        let count = job.map_or(1, |job| scenario.traffic[job.flow as usize].channels);
+        let count = job.map_or(1, |job| scenario.traffic[job.source as usize].channels);
         if usage == ChannelUse::Incoming {
             let number = job.map_or(FaxNumber::Server(server), |job| self.numbers.dialled(job));
             return trunks.incoming_route(scenario, server, number, count);

@@ -114,7 +114,7 @@ impl Core<'_, '_> {
     }
 
     fn lacks_channels(&self, server: ServerId, job: JobId) -> bool {
-        let channels = self.context.scenario.traffic[self.faxes.get(job).flow as usize].channels;
+        let channels = self.context.scenario.traffic[self.faxes.get(job).source as usize].channels;
         self.telephony.trunks_are_full(server, channels)
     }
 
@@ -125,21 +125,21 @@ impl Core<'_, '_> {
             return false;
         }
         let holding_time = self.holding_time_of(call.job());
-        let site = &mut self.servers[call.server];
-        let after_sending = site.config.behaviour().turnaround.after_sending.for_fax(holding_time);
+        let host = &mut self.servers[call.server];
+        let after_sending = host.config.behaviour().turnaround.after_sending.for_fax(holding_time);
         if call.kind == CallKind::Outgoing && after_sending > Span::ZERO {
-            site.lines.stop_answering_until(call.line, self.context.now + after_sending);
+            host.lines.stop_answering_until(call.line, self.context.now + after_sending);
         }
-        let duration = site.config.behaviour().turnaround.after_receiving.for_fax(holding_time);
+        let duration = host.config.behaviour().turnaround.after_receiving.for_fax(holding_time);
         let is_needed = duration > Span::ZERO
             && call.kind == CallKind::Incoming
             && call.answered_at.is_some()
-            && site.lines.line(call.line) == LineState::Busy(call_id)
+            && host.lines.line(call.line) == LineState::Busy(call_id)
             // A line that gets stuck as the call ends has no turnaround.
-            && site.pending_stuck_lines.is_empty();
+            && host.pending_stuck_lines.is_empty();
         if is_needed {
             let token = FIRST_TOKEN + self.telephony.turnarounds.next_id();
-            site.lines.reassign(call.line, call_id, token);
+            host.lines.reassign(call.line, call_id, token);
             self.add_turnaround(call.server, call.line, duration, Purpose::AfterReceiving);
         }
         is_needed

@@ -2,8 +2,8 @@
 //!
 //! A `Help` transfer hands a job over to a helper (a peer that takes over the fax), and a `Mirror`
 //! transfer gives a peer a second copy. The number that accompanies the purpose identifies the
-//! transfer. The last argument of `transfer_ended` says whether the transfer completed. `sites[0]`
-//! to `sites[2]` are the servers 14 to 16.
+//! transfer. The last argument of `transfer_ended` says whether the transfer completed. `hosts[0]`
+//! to `hosts[2]` are the servers 14 to 16.
 
 use super::*;
 /// Returns a run at 300 s in which server 14 holds the complete document of `INCOMING_JOB`.

@@ -83,7 +83,7 @@ at = "10 s"
 const INCOMING_JOB: JobId = JobId(1);
 const OUTGOING_JOB: JobId = JobId(2);
 // The servers `server14` to `server16`, named after their reference numerals in the patent. In the
-// simulation's `sites`, they have the indices 0 to 2.
+// simulation's `hosts`, they have the indices 0 to 2.
 const S14: ServerId = ServerId(0);
 const S15: ServerId = ServerId(1);
 const S16: ServerId = ServerId(2);

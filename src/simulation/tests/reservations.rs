@@ -1,7 +1,7 @@
 //! Tests of reservations: lines and disk space held for one job of a peer until they are used or
 //! released.
 //!
-//! Server 15 (`sites[1]`, with two lines by default) makes the reservations for server 14. The last
+//! Server 15 (`hosts[1]`, with two lines by default) makes the reservations for server 14. The last
 //! argument of `reserve` is the disk space in bytes. A spare line is idle and not reserved.
 
 use super::*;
@@ -122,7 +122,7 @@ fn reserved_line_is_used_only_to_dial_its_job() {
         (script.sim.state.servers[S15].lines.busy(), script.sim.state.servers[S15].lines.spare()),
         (1, 0)
     );
-    assert!(script.sim.state.servers[S15].station.volatile.promises.is_empty());
+    assert!(script.sim.state.servers[S15].station.volatile.reservations.is_empty());
 }
 
 #[test]

@@ -75,7 +75,7 @@ impl WorkPeaks {
                 .iter()
                 .map(|traffic| !matches!(traffic.arrivals, Arrivals::At { .. }))
                 .collect(),
-            series: vec![WorkSeries::default(); scenario.sites().len() + 1],
+            series: vec![WorkSeries::default(); scenario.hosts().len() + 1],
             deliveries: vec![Vec::new(); scenario.traffic.len()],
         };
         simulation::measure_probes(&scenario, &[], None, &mut observer, &mut |_| {
@@ -259,7 +259,7 @@ impl Observer for HeldFaxes {
     fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         if let Some(spent) = &breakdown.spent_until_destination {
             let at = (job.arrived + spent.total()).max(breakdown.due);
-            self.deliveries[job.flow as usize]
+            self.deliveries[job.source as usize]
                 .push(Delivery { at, delay: at.since(breakdown.due) });
         }
     }

@@ -69,7 +69,7 @@ impl Observer for &RefCell<HarmTally> {
     fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         let mut tally = self.borrow_mut();
         let harm =
-            classify_harm(job, breakdown, tally.late_limits.of(job.flow)).map(|(kind, _)| kind);
+            classify_harm(job, breakdown, tally.late_limits.of(job.source)).map(|(kind, _)| kind);
         let outage = tally.outage;
         let end = tally.backlog.window.until;
         let [missed, late, lost, _, unfinished, unreadable, through @ .., _] = &mut tally.counts;

@@ -193,7 +193,7 @@ fn is_transfer_active(world: &World, departure: &Departure) -> bool {
             world.transfers().iter().any(is_match)
         }
         (Node::Server(from), Node::Facsimile(_)) => {
-            world.sites()[from.index()].calls.contains_key(&job)
+            world.hosts()[from.index()].calls.contains_key(&job)
         }
         (Node::Client(_), Node::Server(to)) => {
             world.job(job).sender() == Some(ClientState::Sends(to))

@@ -69,7 +69,7 @@ struct JobCounts {
 
 impl WorldSnapshot {
     fn from_world(world: &World) -> Self {
-        let jobs = world.jobs().iter().map(|job| match &job.journey {
+        let jobs = world.jobs().iter().map(|job| match &job.progress {
             JobProgress::Outgoing { deliveries, reports, .. } => {
                 JobCounts { confirmed: 0, deliveries: *deliveries, reports: reports.len() as u32 }
             }
@@ -77,9 +77,9 @@ impl WorldSnapshot {
                 JobCounts { confirmed: *confirmed, ..JobCounts::default() }
             }
         });
-        let sites = world.sites().iter().enumerate();
-        let reservations = sites.flat_map(|(id, site)| {
-            let held = site.station.volatile.promises.all();
+        let hosts = world.hosts().iter().enumerate();
+        let reservations = hosts.flat_map(|(id, host)| {
+            let held = host.station.volatile.reservations.all();
             held.map(move |(requester, job, _)| (ServerId::from(id), requester, job))
         });
         Self { jobs: jobs.collect(), reservations: reservations.collect() }
@@ -257,7 +257,7 @@ impl<'s> ReplayRecorder<'s> {
 
     fn add_submission(&mut self, world: &World, id: JobId, to: ServerId) {
         let job = world.job(id);
-        let request = match job.journey {
+        let request = match job.progress {
             JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
             JobProgress::Incoming { .. } => Request::Keep(job.client),
         };
@@ -269,7 +269,7 @@ impl<'s> ReplayRecorder<'s> {
         let from = self.node_name(envelope.from);
         let to = self.node_name(envelope.to);
         if let (Node::Server(receiver), Payload::Message(message)) = (envelope.to, envelope.parcel)
-            && world.sites()[receiver.index()].is_up()
+            && world.hosts()[receiver.index()].is_up()
             && let Some(line) = Sentence::custom_arrival(from, to, &message)
         {
             self.add(EntryKind::ModelEvent(envelope.to, line));
@@ -365,7 +365,7 @@ impl<'s> ReplayRecorder<'s> {
         for (index, job) in world.jobs().iter().enumerate() {
             let id = JobId::from(index + 1);
             let before = before.jobs[index];
-            match &job.journey {
+            match &job.progress {
                 JobProgress::Incoming { confirmed, call, .. } if *confirmed > before.confirmed => {
                     let server = call.map_or_else(|| job.home(), |call: IncomingCall| call.server);
                     self.add_event(
@@ -387,9 +387,9 @@ impl<'s> ReplayRecorder<'s> {
                 JobProgress::Incoming { .. } => {}
             }
         }
-        for (id, site) in world.sites().iter().enumerate() {
+        for (id, host) in world.hosts().iter().enumerate() {
             let server = ServerId::from(id);
-            for (requester, job, reservation) in site.station.volatile.promises.all() {
+            for (requester, job, reservation) in host.station.volatile.reservations.all() {
                 if !before.reservations.contains(&(server, requester, job)) {
                     let resources = [
                         (reservation.room > Bytes::ZERO, Part::Disk),
@@ -415,8 +415,8 @@ impl<'s> ReplayRecorder<'s> {
     /// or the line is only held.
     fn record_calls(&mut self, world: &World) {
         for (server, job) in std::mem::take(&mut self.dialled) {
-            let site = &world.sites()[server.index()];
-            if site.calls.contains_key(&job) && !site.held_calls.contains(&job) {
+            let host = &world.hosts()[server.index()];
+            if host.calls.contains_key(&job) && !host.held_calls.contains(&job) {
                 let to = FacsimileId(0);
                 let header = Header::of_client(world.job(job).client);
                 let message = Message::CodedData { job, to, header };

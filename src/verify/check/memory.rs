@@ -37,7 +37,7 @@ impl MemoryEstimate {
 
     pub(super) fn on_discovery(&mut self, hashed: &HashedState) {
         let world = &hashed.state.world;
-        for (server, &fingerprint) in world.sites().iter().zip(&hashed.site_fingerprints) {
+        for (server, &fingerprint) in world.hosts().iter().zip(&hashed.host_fingerprints) {
             if self.shared_servers.insert(fingerprint) {
                 let size = SERVER_BYTES + DataSize::of(server);
                 self.shared_bytes += size;

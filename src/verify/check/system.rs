@@ -1,6 +1,6 @@
 //! The transition system under test: a few servers that run the real protocol code, their initial
 //! states and the steps enabled in each state. A *world* is the state of all servers, messages in
-//! flight and jobs. A *site* is the state of one server in a world.
+//! flight and jobs. A *host* is the state of one server in a world.
 //!
 //! Two budgets bound the search: one for faults of all kinds, and one for *losses*. Besides lost
 //! messages, losses include duplicated and delayed messages, broken transfers and failed calls.
@@ -19,8 +19,8 @@ use crate::protocol::{CallEnd, Input, JobOptions, Node, Output, Timer};
 use crate::verify::invariants;
 use crate::verify::log::{ActionLine, ChosenAction};
 use crate::verify::world::{
-    Action, ActionKind, Budget, ClientState, CrashPoint, Job, JobSpec, Payload, RunState, Setting,
-    Site, World,
+    Action, ActionKind, Budget, ClientState, CrashPoint, Host, Job, JobSpec, Payload, RunState,
+    Setting, World,
 };
 
 /// The size of the system to check, and its fault and loss budgets.
@@ -472,20 +472,20 @@ impl System {
     #[doc(hidden)]
     pub fn is_quiescent(state: &State) -> bool {
         let world = &state.world;
-        let is_healthy_or_permanently_failed = |site: &Arc<Site>| match site.state {
+        let is_healthy_or_permanently_failed = |host: &Arc<Host>| match host.state {
             RunState::Up => {
-                site.station.modem_works
-                    && site.imaging_works
-                    && site.station.disk.is_up()
-                    && !site.congested
-                    && !site.draining
+                host.station.modem_works
+                    && host.imaging_works
+                    && host.station.disk.is_up()
+                    && !host.congested
+                    && !host.draining
             }
             RunState::Down => false,
             RunState::Gone => true,
         };
         let is_paused = |id: usize| world.is_paused(id.into());
-        world.sites().iter().all(is_healthy_or_permanently_failed)
-            && !(0..world.sites().len()).any(is_paused)
+        world.hosts().iter().all(is_healthy_or_permanently_failed)
+            && !(0..world.hosts().len()).any(is_paused)
             && invariants::check_quiescent(world).is_ok()
     }
 }
@@ -537,7 +537,7 @@ fn crash_points(world: &World, action: Action, then: Option<Action>) -> Vec<Acti
     points.extend(receiver.map(|to| Action::StopWithin(to, CrashPoint::Input)));
     let mut choices = ChoiceEnumerator::default();
     loop {
-        let mut output_counts: SmallVec<u32, 4> = world.sites().iter().map(|_| 0).collect();
+        let mut output_counts: SmallVec<u32, 4> = world.hosts().iter().map(|_| 0).collect();
         let observer = |server: ServerId, _: &Input, outputs: &[Output]| {
             let output_count = &mut output_counts[server.index()];
             let mut add_point_before = |number: u32| {
@@ -737,48 +737,48 @@ impl ChoiceEnumerator {
     }
 }
 
-/// A state with a cached fingerprint (hash) for each site, the state of one server. A successor
-/// shares most sites with its parent and reuses their fingerprints.
+/// A state with a cached fingerprint (hash) for each host, the state of one server. A successor
+/// shares most hosts with its parent and reuses their fingerprints.
 #[derive(Debug)]
 pub(super) struct HashedState {
     pub(super) state: State,
-    pub(super) site_fingerprints: SmallVec<u64, 4>,
+    pub(super) host_fingerprints: SmallVec<u64, 4>,
 }
 
 impl HashedState {
     /// Hashes an initial state.
     pub(super) fn new(state: State) -> Self {
-        let site_fingerprints = state
+        let host_fingerprints = state
             .world
-            .sites()
+            .hosts()
             .iter()
-            .map(|site| FingerprintHasher::fingerprint(&**site))
+            .map(|host| FingerprintHasher::fingerprint(&**host))
             .collect();
-        Self { state, site_fingerprints }
+        Self { state, host_fingerprints }
     }
 
     /// Hashes `state`, a successor of `self`, reusing the fingerprints of unchanged servers.
     pub(super) fn successor(&self, state: State) -> Self {
-        let parent_sites = self.state.world.sites().iter().zip(&self.site_fingerprints);
-        let pairs = state.world.sites().iter().zip(parent_sites);
+        let parent_hosts = self.state.world.hosts().iter().zip(&self.host_fingerprints);
+        let pairs = state.world.hosts().iter().zip(parent_hosts);
         let fingerprint_of =
-            |(site, (parent_site, &parent_fingerprint)): (&Arc<Site>, (&Arc<Site>, &u64))| {
-                if Arc::ptr_eq(site, parent_site) {
+            |(host, (parent_host, &parent_fingerprint)): (&Arc<Host>, (&Arc<Host>, &u64))| {
+                if Arc::ptr_eq(host, parent_host) {
                     parent_fingerprint
                 } else {
-                    FingerprintHasher::fingerprint(&**site)
+                    FingerprintHasher::fingerprint(&**host)
                 }
             };
-        let site_fingerprints = pairs.map(fingerprint_of).collect();
-        Self { state, site_fingerprints }
+        let host_fingerprints = pairs.map(fingerprint_of).collect();
+        Self { state, host_fingerprints }
     }
 
     /// Returns the fingerprint of the entire state.
     pub(super) fn fingerprint(&self) -> u64 {
         use std::hash::Hasher;
         let mut hasher = FingerprintHasher::new();
-        self.site_fingerprints.iter().for_each(|&fingerprint| hasher.write_u64(fingerprint));
-        self.state.world.hash_without_sites(&mut hasher);
+        self.host_fingerprints.iter().for_each(|&fingerprint| hasher.write_u64(fingerprint));
+        self.state.world.hash_without_hosts(&mut hasher);
         hasher.write_u8(self.state.faults);
         hasher.write_u8(self.state.losses);
         hasher.finish()
@@ -789,17 +789,17 @@ impl HashedState {
 /// interner, because updating reference counts from several threads is slow.
 #[derive(Debug, Default)]
 pub(super) struct StateInterner {
-    sites: InternTable<Site>,
+    hosts: InternTable<Host>,
     jobs: InternTable<Job>,
 }
 
 impl StateInterner {
     /// Replaces the servers and jobs of `hashed` with their interned copies.
     pub(super) fn intern(&mut self, hashed: &mut HashedState) {
-        for (site, &fingerprint) in
-            hashed.state.world.sites_mut().iter_mut().zip(&hashed.site_fingerprints)
+        for (host, &fingerprint) in
+            hashed.state.world.hosts_mut().iter_mut().zip(&hashed.host_fingerprints)
         {
-            self.sites.intern(site, fingerprint);
+            self.hosts.intern(host, fingerprint);
         }
         for job in hashed.state.world.jobs_mut() {
             let fingerprint = FingerprintHasher::fingerprint(&**job);

@@ -9,7 +9,7 @@ use crate::verify::world::{JobProgress, World};
 pub(super) fn find_violation(world: &World, uses: &mut ExemptionUses) -> Option<String> {
     world.job_ids().find_map(|id| {
         let job = world.job(id);
-        let JobProgress::Outgoing { deliveries, .. } = job.journey else { return None };
+        let JobProgress::Outgoing { deliveries, .. } = job.progress else { return None };
         (deliveries > 1 && !job.in_doubt && !uses.excuse(id, world.calls().disagreement(id)))
             .then(|| format!("job {} was delivered {}", id.0, format_times(deliveries)))
     })

@@ -7,14 +7,14 @@ use crate::verify::world::World;
 
 pub(super) fn find_violation(world: &World) -> Option<String> {
     let in_service_count =
-        world.sites().iter().filter(|site| site.is_up() && !site.draining).count() as u32;
+        world.hosts().iter().filter(|host| host.is_up() && !host.draining).count() as u32;
     let lost_jobs = world.jobs().iter().filter(|job| job.copies_lost >= world.copies()).count();
     if in_service_count <= world.copies() || !world.has_ample_space() {
         return None;
     }
     let draining =
-        world.sites().iter().enumerate().filter(|(_, site)| site.is_up() && site.draining);
-    draining.map(|(index, site)| (index, site.logic().view())).find_map(|(index, view)| {
+        world.hosts().iter().enumerate().filter(|(_, host)| host.is_up() && host.draining);
+    draining.map(|(index, host)| (index, host.logic().view())).find_map(|(index, view)| {
         // Subtract the jobs that may stay: second copies (`mirrored`), jobs handed over by peers
         // (`helping`), and received faxes that a peer also stores (`safe`).
         let own_jobs =

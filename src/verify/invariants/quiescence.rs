@@ -10,20 +10,20 @@ use crate::verify::world::{ClientState, Job, JobProgress, RunState, World};
 
 /// Returns the number of permanently failed servers.
 fn dead_server_count(world: &World) -> u32 {
-    world.sites().iter().filter(|site| site.state == RunState::Gone).count() as u32
+    world.hosts().iter().filter(|host| host.state == RunState::Gone).count() as u32
 }
 
 fn is_home_dead(world: &World, job: &Job) -> bool {
-    world.sites()[job.home().index()].state == RunState::Gone
+    world.hosts()[job.home().index()].state == RunState::Gone
 }
 
 /// Returns why `job` may remain unaccepted.
 fn unaccepted_exemption(world: &World, job: &Job) -> Option<Exemption> {
-    let too_few_left = (world.sites().len() as u32 - dead_server_count(world)) < world.copies();
+    let too_few_left = (world.hosts().len() as u32 - dead_server_count(world)) < world.copies();
     // A caller has one number, and with a shared queue, clients do not fail over.
     let needs_home = job.sender().is_none() || world.queue().is_some();
     if job.accepted
-        || matches!(job.journey, JobProgress::Incoming { client: None, given_up: true, .. })
+        || matches!(job.progress, JobProgress::Incoming { client: None, given_up: true, .. })
     {
         None
     } else if too_few_left || needs_home && is_home_dead(world, job) {
@@ -38,11 +38,11 @@ fn unsettled_exemption(world: &World, id: JobId) -> Option<Exemption> {
     let job = world.job(id);
     let is_affected_by_deaths = match world.queue() {
         None => dead_server_count(world) >= world.copies() && world.calls().is_disrupted(id),
-        Some(_) => match job.journey {
-            // The sites are the servers plus the shared queue, so this means that every server is
+        Some(_) => match job.progress {
+            // The hosts are the servers plus the shared queue, so this means that every server is
             // dead.
             JobProgress::Outgoing { .. } => {
-                dead_server_count(world) as usize + 1 == world.sites().len()
+                dead_server_count(world) as usize + 1 == world.hosts().len()
             }
             JobProgress::Incoming { .. } => is_home_dead(world, job),
         },
@@ -59,7 +59,7 @@ fn unsettled_exemption(world: &World, id: JobId) -> Option<Exemption> {
 pub(super) fn find_unsettled_job(world: &World, uses: &mut ExemptionUses) -> Option<String> {
     world.job_ids().find_map(|id| {
         let job = world.job(id);
-        let problem = match &job.journey {
+        let problem = match &job.progress {
             _ if job.sender().is_some_and(|client| client != ClientState::Done) => {
                 "was never accepted"
             }
@@ -93,9 +93,9 @@ pub(super) fn find_unsettled_job(world: &World, uses: &mut ExemptionUses) -> Opt
 
 /// Describes a leftover reservation, stored document, job or transfer, if any.
 pub(super) fn find_leak(world: &World, uses: &mut ExemptionUses) -> Option<String> {
-    for (index, site) in world.sites().iter().enumerate().filter(|(_, site)| site.is_up()) {
-        let view = site.logic().view();
-        if let Some((requester, job, reserved)) = site.station.volatile.promises.all().next() {
+    for (index, host) in world.hosts().iter().enumerate().filter(|(_, host)| host.is_up()) {
+        let view = host.logic().view();
+        if let Some((requester, job, reserved)) = host.station.volatile.reservations.all().next() {
             let pages = reserved.room.get();
             let lines = reserved.lines();
             let description =
@@ -110,7 +110,7 @@ pub(super) fn find_leak(world: &World, uses: &mut ExemptionUses) -> Option<Strin
             return Some(format!("s{index} still holds a reservation; {faxes}"));
         }
         if let Some(job) =
-            site.station.disk.jobs().find(|&job| !uses.excuse(job, leftover_exemption(world, job)))
+            host.station.disk.jobs().find(|&job| !uses.excuse(job, leftover_exemption(world, job)))
         {
             let pages = world.pages(index.into(), job);
             return Some(format!(

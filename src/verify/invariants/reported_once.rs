@@ -13,7 +13,7 @@ use crate::verify::world::{JobProgress, World};
 pub(super) fn find_violation(world: &World, uses: &mut ExemptionUses) -> Option<String> {
     world.job_ids().find_map(|id| {
         let job = world.job(id);
-        let JobProgress::Outgoing { reports, .. } = &job.journey else { return None };
+        let JobProgress::Outgoing { reports, .. } = &job.progress else { return None };
         let results: BTreeSet<CallResult> =
             reports.iter().map(|&(_, result)| result).collect_by_insertion();
         let allows_second_reporter = job.in_doubt || job.taken_over;
@@ -37,7 +37,7 @@ pub(super) fn find_violation(world: &World, uses: &mut ExemptionUses) -> Option<
 
 pub(super) fn find_false_success(world: &World) -> Option<String> {
     for id in world.job_ids() {
-        if let JobProgress::Outgoing { deliveries: 0, reports, .. } = &world.job(id).journey
+        if let JobProgress::Outgoing { deliveries: 0, reports, .. } = &world.job(id).progress
             && reports.iter().any(|&(_, result)| result == CallResult::Sent)
         {
             return Some(format!("job {} was reported as sent, but never delivered", id.0));

@@ -23,7 +23,7 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
     if !waits_end {
         return None;
     }
-    let running = (0..world.sites().len()).filter(|&index| world.sites()[index].is_up());
+    let running = (0..world.hosts().len()).filter(|&index| world.hosts()[index].is_up());
     running.map(ServerId::from).find_map(|id| match (has_queue, world.is_queue(id)) {
         (false, _) => find_stalled_job(world, id)
             .or_else(|| find_endless_reservation(world, id))
@@ -34,8 +34,8 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
 }
 
 fn find_stalled_job(world: &World, id: ServerId) -> Option<String> {
-    let site = &world.sites()[id.index()];
-    let view = site.logic().view();
+    let host = &world.hosts()[id.index()];
+    let view = host.logic().view();
     // A job that waits for a line needs no timer: it gets the next idle line.
     let needing_wakeup = view.jobs - view.waiting_for_line;
     let count_with_wakeup = || world.job_ids().filter(|&job| has_wakeup(world, id, job)).count();
@@ -56,19 +56,19 @@ fn find_stalled_job(world: &World, id: ServerId) -> Option<String> {
 }
 
 fn find_endless_reservation(world: &World, id: ServerId) -> Option<String> {
-    let site = &world.sites()[id.index()];
+    let host = &world.hosts()[id.index()];
     let will_end = |&(requester, job, _): &(ServerId, JobId, Reservation)| {
         let is_for_reservation =
             |key: TransferKey| (key.from, key.to, key.job) == (requester, id, job);
-        site.station.volatile.timers.contains_key(&Timer::Lease { asker: requester, job })
-            || site.station.disk.has(job)
+        host.station.volatile.timers.contains_key(&Timer::Lease { asker: requester, job })
+            || host.station.disk.has(job)
             || world
                 .transfers()
                 .iter()
                 .any(|transfer| transfer.begun && is_for_reservation(transfer.tie))
     };
     let (requester, job, _) =
-        site.station.volatile.promises.all().find(|reservation| !will_end(reservation))?;
+        host.station.volatile.reservations.all().find(|reservation| !will_end(reservation))?;
     Some(format!(
         "s{} holds a reservation for s{}'s job {} that never expires",
         id.0, requester.0, job.0
@@ -76,16 +76,16 @@ fn find_endless_reservation(world: &World, id: ServerId) -> Option<String> {
 }
 
 fn find_unmonitored_peer(world: &World, id: ServerId) -> Option<String> {
-    let site = &world.sites()[id.index()];
-    let others = (0..world.sites().len()).map(ServerId::from).filter(|&other| other != id);
+    let host = &world.hosts()[id.index()];
+    let others = (0..world.hosts().len()).map(ServerId::from).filter(|&other| other != id);
     // The queue needs no timeout for a server that it already considers silent. That server's next
     // heartbeat makes the queue resume monitoring it.
     let awaits_heartbeat = |peer: ServerId| {
-        let heartbeat = world.sites()[peer.index()].logic().heartbeat();
-        world.is_queue(id) && heartbeat.is_some_and(|it| site.logic().heeds(peer, &it))
+        let heartbeat = world.hosts()[peer.index()].logic().heartbeat();
+        world.is_queue(id) && heartbeat.is_some_and(|it| host.logic().heeds(peer, &it))
     };
     let is_monitored = |peer| {
-        site.station.volatile.timers.contains_key(&Timer::Silence(peer)) || awaits_heartbeat(peer)
+        host.station.volatile.timers.contains_key(&Timer::Silence(peer)) || awaits_heartbeat(peer)
     };
     let unmonitored = others.into_iter().find(|&peer| !is_monitored(peer));
     unmonitored.map(|peer| format!("s{} has no heartbeat timeout for s{}", id.0, peer.0))
@@ -93,10 +93,10 @@ fn find_unmonitored_peer(world: &World, id: ServerId) -> Option<String> {
 
 /// Returns whether a pending event will end the wait of `job` at server `id`.
 fn has_wakeup(world: &World, id: ServerId, job: JobId) -> bool {
-    let site = &world.sites()[id.index()];
+    let host = &world.hosts()[id.index()];
     let involves_job = |key: TransferKey| key.job == job && (key.from == id || key.to == id);
     // A client that has been notified of a received fax will request it.
-    let is_client_notified = match &world.job(job).journey {
+    let is_client_notified = match &world.job(job).progress {
         JobProgress::Incoming { told, .. } => !told.is_empty(),
         JobProgress::Outgoing { .. } => false,
     };
@@ -107,12 +107,12 @@ fn has_wakeup(world: &World, id: ServerId, job: JobId) -> bool {
     };
     is_client_notified
         || world.job(job).call_at(id).is_some()
-        || site.station.volatile.timers.keys().any(|timer| timer.job() == Some(job))
-        || site.diagnoses.iter().any(|diagnosis| diagnosis.subject.job() == Some(job))
-        || site.coding.contains(&job)
-        || site.station.is_waiting_for_image(job)
-        || site.station.destinations.has(job)
-        || site.calls.contains_key(&job)
+        || host.station.volatile.timers.keys().any(|timer| timer.job() == Some(job))
+        || host.diagnoses.iter().any(|diagnosis| diagnosis.subject.job() == Some(job))
+        || host.coding.contains(&job)
+        || host.station.is_waiting_for_image(job)
+        || host.station.destinations.has(job)
+        || host.calls.contains_key(&job)
         || world.transfers().iter().any(|transfer| involves_job(transfer.tie))
         || world.queue().is_some() && world.in_flight().iter().any(is_about_job)
 }

@@ -115,9 +115,9 @@ impl Token {
         };
         match self {
             Self::Literal(literal) => word == *literal,
-            Self::Server => is_node_name('s', setting.sites()),
+            Self::Server => is_node_name('s', setting.hosts()),
             Self::Node => {
-                is_node_name('s', setting.sites())
+                is_node_name('s', setting.hosts())
                     || is_node_name('t', setting.servers)
                     || is_node_name('f', 1)
             }
@@ -133,7 +133,7 @@ impl Token {
     fn describe_expected(&self, setting: &Setting) -> String {
         match self {
             Self::Literal(literal) => format!("`{literal}`"),
-            Self::Server => format!("a server; {}", describe_names("server", 's', setting.sites())),
+            Self::Server => format!("a server; {}", describe_names("server", 's', setting.hosts())),
             Self::Node => {
                 "a server, a client or the remote fax machine, such as `s0`, `t0` or `f0`".into()
             }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::{Action, Budget, Envelope, Payload, Site, World};
+use super::{Action, Budget, Envelope, Host, Payload, World};
 use crate::base::ids::ServerId;
 use crate::protocol::{Node, Timer};
 
@@ -15,9 +15,9 @@ impl World {
     /// Also merges identical messages in flight, which are treated as arriving together. Custom
     /// messages are merged only if they are idempotent.
     pub(crate) fn sort_and_dedup(&mut self) {
-        for site in &mut self.sites {
-            if !site.diagnoses.is_sorted() {
-                Arc::make_mut(site).diagnoses.sort_unstable();
+        for host in &mut self.hosts {
+            if !host.diagnoses.is_sorted() {
+                Arc::make_mut(host).diagnoses.sort_unstable();
             }
         }
         self.in_flight.dedup_by(|later, earlier| {
@@ -28,11 +28,11 @@ impl World {
     /// Drops the instant heartbeats that are in flight. An instant heartbeat arrives immediately or
     /// not at all. A protocol opts into this by returning a message from its `heartbeat` method.
     pub(crate) fn drop_heartbeats(&mut self) {
-        let Self { in_flight, sites, .. } = self;
+        let Self { in_flight, hosts, .. } = self;
         let is_instant = |envelope: &Envelope| {
             matches!(
                 envelope.from,
-                Node::Server(from) if sites[from.index()].logic().heartbeat().is_some()
+                Node::Server(from) if hosts[from.index()].logic().heartbeat().is_some()
             )
         };
         in_flight.retain(|envelope| !(envelope.is_heartbeat() && is_instant(envelope)));
@@ -43,23 +43,23 @@ impl World {
     pub(in crate::verify) fn is_instant_heartbeat(&self, action: &Action) -> bool {
         matches!(
             action,
-            Action::Elapse(id, Timer::Heartbeat) if self.site(*id).logic().heartbeat().is_some()
+            Action::Elapse(id, Timer::Heartbeat) if self.host(*id).logic().heartbeat().is_some()
         )
     }
 
     /// Returns the instant heartbeats that would affect their receivers if sent and delivered now.
     pub(crate) fn effective_heartbeats(&self) -> SmallVec<Envelope, 4> {
-        let responsive_sites =
-            || self.sites.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
+        let responsive_hosts =
+            || self.hosts.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
         let mut effective = SmallVec::new();
-        for (id, site) in responsive_sites()
-            .filter(|(_, site)| site.station.volatile.timers.contains_key(&Timer::Heartbeat))
+        for (id, host) in responsive_hosts()
+            .filter(|(_, host)| host.station.volatile.timers.contains_key(&Timer::Heartbeat))
         {
-            let Some(message) = site.logic().heartbeat() else { continue };
+            let Some(message) = host.logic().heartbeat() else { continue };
             let from = ServerId::from(id);
             let is_affected =
-                |&(to, peer): &(usize, &Arc<Site>)| to != id && peer.logic().heeds(from, &message);
-            effective.extend(responsive_sites().filter(is_affected).map(|(to, _)| Envelope {
+                |&(to, peer): &(usize, &Arc<Host>)| to != id && peer.logic().heeds(from, &message);
+            effective.extend(responsive_hosts().filter(is_affected).map(|(to, _)| Envelope {
                 from: Node::Server(from),
                 to: Node::Server(to.into()),
                 parcel: Payload::Message(message),
@@ -83,7 +83,7 @@ impl World {
 
     /// Hashes everything that distinguishes worlds except the servers' own state and the fault
     /// budget.
-    pub(crate) fn hash_without_sites(&self, hasher: &mut impl Hasher) {
+    pub(crate) fn hash_without_hosts(&self, hasher: &mut impl Hasher) {
         self.lines_per_server.hash(hasher);
         self.jobs.hash(hasher);
         self.in_flight.hash(hasher);

@@ -14,7 +14,7 @@
 //! - The entire state of a permanently failed server, which is never read again. The `faults`
 //!   module resets it when the server fails.
 
-use super::{Payload, RunState, Site, World};
+use super::{Host, Payload, RunState, World};
 use crate::base::ids::ServerId;
 use crate::protocol::{HandoverId, Message, Node};
 
@@ -22,16 +22,16 @@ impl World {
     /// Resets state that can no longer affect behaviour.
     pub fn forget_dead_variables(&mut self) {
         let disks_may_fail = self.budget.disks > 0;
-        for id in (0..self.sites.len()).map(ServerId::from) {
-            let site = self.site(id);
-            if site.state == RunState::Down
+        for id in (0..self.hosts.len()).map(ServerId::from) {
+            let host = self.host(id);
+            if host.state == RunState::Down
                 && !disks_may_fail
-                && !site.station.has_inputs_awaiting_restart()
+                && !host.station.has_inputs_awaiting_restart()
             {
                 self.clear_volatile_state(id);
             }
             while let Some(peer) = self.find_forgettable_peer(id) {
-                self.site_mut(id).station.node_mut().forget_heard(peer);
+                self.host_mut(id).station.node_mut().forget_heard(peer);
             }
             self.drop_obsolete_probes(id);
         }
@@ -39,10 +39,10 @@ impl World {
 
     /// Clears the state that a restart would clear before reading it.
     fn clear_volatile_state(&mut self, id: ServerId) {
-        let mut node = self.site(id).logic().clone();
+        let mut node = self.host(id).logic().clone();
         node.forget();
-        if node != *self.site(id).logic() {
-            *self.site_mut(id).station.node_mut() = node;
+        if node != *self.host(id).logic() {
+            *self.host_mut(id).station.node_mut() = node;
         }
     }
 
@@ -57,16 +57,16 @@ impl World {
                 ) && (envelope.from, envelope.to) == (Node::Server(peer), Node::Server(id))
             })
         };
-        let last_round = |peer: &ServerId| self.site(id).logic().heard(*peer);
-        let mut peers = (0..self.sites.len()).map(ServerId::from);
+        let last_round = |peer: &ServerId| self.host(id).logic().heard(*peer);
+        let mut peers = (0..self.hosts.len()).map(ServerId::from);
         peers.find(|peer| last_round(peer) > 0 && !has_stale_notice(*peer, last_round(peer)))
     }
 
     /// Drops probe calls to peers that have since been heard from.
     fn drop_obsolete_probes(&mut self, id: ServerId) {
-        let Site { probes, station, .. } = self.site(id);
+        let Host { probes, station, .. } = self.host(id);
         if probes.iter().any(|&peer| station.node().ignores_call_to(peer)) {
-            let Site { probes, station, .. } = self.site_mut(id);
+            let Host { probes, station, .. } = self.host_mut(id);
             probes.retain(|&peer| !station.node().ignores_call_to(peer));
         }
     }

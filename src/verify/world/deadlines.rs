@@ -110,7 +110,7 @@ impl World {
     pub(super) fn is_behind(&self, server: ServerId) -> bool {
         self.is_timed()
             && self
-                .site(server)
+                .host(server)
                 .station
                 .volatile
                 .timers
@@ -161,16 +161,16 @@ impl World {
             .as_mut()
             .map_or_default(|deadlines| std::mem::take(&mut deadlines.delays));
         delays.retain(|action, _| self.is_enabled(action));
-        let Self { deadlines: Some(deadlines), sites, in_flight, paused, .. } = self else {
+        let Self { deadlines: Some(deadlines), hosts, in_flight, paused, .. } = self else {
             return;
         };
         deadlines.delays = delays;
         deadlines.timers.retain(|(server, timer), _| {
-            let site = &sites[server.index()];
+            let host = &hosts[server.index()];
             // A heartbeat that arrives at once or never keeps its own rules.
             let is_instant = matches!(timer, Timer::Heartbeat | Timer::Silence(_))
-                && site.logic().heartbeat().is_some();
-            !is_instant && site.station.volatile.timers.contains_key(timer)
+                && host.logic().heartbeat().is_some();
+            !is_instant && host.station.volatile.timers.contains_key(timer)
         });
         // A pause can be of any length, so repeated messages would pile up without bound.
         in_flight.dedup_by(|later, earlier| {

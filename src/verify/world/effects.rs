@@ -30,13 +30,13 @@ impl World {
     pub(super) fn drop_misaddressed(&mut self, outputs: &mut SmallVec<Output, 8>) {
         let addresses_of = |id: JobId| match self.jobs.get(id.index().wrapping_sub(1)) {
             Some(job) => {
-                let is_outgoing = matches!(job.journey, JobProgress::Outgoing { .. });
+                let is_outgoing = matches!(job.progress, JobProgress::Outgoing { .. });
                 JobAddresses::Known(job.client, is_outgoing.then_some(DESTINATION))
             }
             None => JobAddresses::NeverExisted,
         };
         for (index, output) in outputs.iter().enumerate() {
-            if let Some(fault) = find_wrong_address(output, self.sites.len(), addresses_of) {
+            if let Some(fault) = find_wrong_address(output, self.hosts.len(), addresses_of) {
                 self.invalid_request = Some(fault);
                 self.invalid_job = output.job();
                 return outputs.truncate(index);
@@ -97,11 +97,12 @@ impl World {
             StationEffect::ArmTimer(timer, span) => self.arm_timer(server, timer, span),
             StationEffect::Diagnose(station::DiagnosisRequest { parts, subject, reserve }) => {
                 let reserve = reserve.map(|space| space.get() as u32);
-                self.site_mut(server).diagnoses.push(Diagnosis { parts, subject, reserve });
+                self.host_mut(server).diagnoses.push(Diagnosis { parts, subject, reserve });
             }
-            StationEffect::Encode(job) => _ = self.site_mut(server).coding.insert(job),
+            StationEffect::Encode(job) => _ = self.host_mut(server).coding.insert(job),
             StationEffect::Reserved { .. } => {
-                if self.site(server).station.volatile.promises.lines() > self.idle_lines(server) {
+                if self.host(server).station.volatile.reservations.lines() > self.idle_lines(server)
+                {
                     self.invalid_request = Some("more lines are reserved than are idle");
                 }
             }
@@ -114,25 +115,25 @@ impl World {
             StationEffect::PlaceCall(job, _) => {
                 self.calls.on_line_seized(job, server);
                 if self.policy.assumptions().confirms_dials {
-                    self.site_mut(server).held_calls.insert(job);
+                    self.host_mut(server).held_calls.insert(job);
                     self.enqueue_input(server, Input::Elapsed(Timer::LineUse(job)));
                 } else {
                     self.dials.record_call(job, server);
                 }
                 // `false`: the recipient has not confirmed every page yet.
-                self.site_mut(server).calls.insert(job, false);
+                self.host_mut(server).calls.insert(job, false);
             }
             StationEffect::ConfirmDial(job) => {
-                if self.site_mut(server).held_calls.remove(&job) {
+                if self.host_mut(server).held_calls.remove(&job) {
                     self.validate_document(server, job);
                     self.dials.record_call(job, server);
                 }
             }
             StationEffect::NotDialled { .. } => {
-                self.site_mut(server).station.clear_line_wait(DESTINATION);
+                self.host_mut(server).station.clear_line_wait(DESTINATION);
             }
             StationEffect::LineFreed => self.notify_line_idle(server),
-            StationEffect::HangUp(job) if self.site(server).held_calls.contains(&job) => {
+            StationEffect::HangUp(job) if self.host(server).held_calls.contains(&job) => {
                 self.release_outgoing_line(server, job);
                 self.notify_line_idle(server);
             }
@@ -200,7 +201,7 @@ impl World {
             }
             Output::TakenOver(job) => self.job_mut(job).taken_over = true,
             Output::Reach { peer, way } => {
-                let running_lines = self.site(peer).is_up().then_some(self.lines_per_server);
+                let running_lines = self.host(peer).is_up().then_some(self.lines_per_server);
                 self.calls.on_verdict((server, peer), way, running_lines);
                 if way.is_none() {
                     self.check_declared_dead(server, peer);
@@ -213,7 +214,7 @@ impl World {
     /// Checks that `server` was right to declare `peer` dead. It was wrong if the peer is
     /// responsive, unless it has no working modem, so that it knows only that the peer is silent.
     fn check_declared_dead(&mut self, server: ServerId, peer: ServerId) {
-        let can_call = self.site(server).can_call() && !self.is_queue(server);
+        let can_call = self.host(server).can_call() && !self.is_queue(server);
         if can_call && self.is_responsive(peer) {
             self.invalid_request = Some("a live server is declared dead");
         }
@@ -221,12 +222,12 @@ impl World {
 
     fn send_to_server(&mut self, from: ServerId, to: ServerId, message: Message, medium: Medium) {
         if let Some((job, round, purpose)) = handover_of(&message) {
-            if !self.site(from).station.disk.has(job) && self.job(job).call_at(from).is_none() {
+            if !self.host(from).station.disk.has(job) && self.job(job).call_at(from).is_none() {
                 self.invalid_request = Some("a server hands over a fax that it does not have");
             }
             self.record_transfer(job, to);
             let in_call = medium == Medium::Pstn && self.seize_both_lines(from, to, job);
-            let broken = !self.site(to).is_up();
+            let broken = !self.host(to).is_up();
             let key = TransferKey { from, to, job, round, purpose };
             if self.transfer(key).is_some() {
                 self.invalid_request = Some("a handover is started twice");
@@ -249,7 +250,7 @@ impl World {
             });
         // A heartbeat over the PSTN is a probe call, which tests whether the peer is up.
         } else if matches!((message, medium), (Message::Heartbeat { .. }, Medium::Pstn)) {
-            self.site_mut(from).probes.insert(to);
+            self.host_mut(from).probes.insert(to);
         } else {
             let payload = Payload::Message(message);
             self.send_message(Envelope {
@@ -263,11 +264,11 @@ impl World {
     /// Tries to seize a line at both ends for a call between servers, and returns whether it
     /// succeeded. Consumes any line that the receiver reserved for the call.
     fn seize_both_lines(&mut self, from: ServerId, to: ServerId, job: JobId) -> bool {
-        let can_call = |id| self.site(id).can_call() && !self.is_paused(id);
+        let can_call = |id| self.host(id).can_call() && !self.is_paused(id);
         if !can_call(from) || !can_call(to) || self.unreserved_idle_lines(from) == 0 {
             return false;
         }
-        if self.site(to).station.volatile.promises.get(from, job).to_be_called {
+        if self.host(to).station.volatile.reservations.get(from, job).to_be_called {
             self.dispatch_event(to, Event::PeerCallAnswered(from, job));
         }
         self.unreserved_idle_lines(to) > 0
@@ -277,7 +278,7 @@ impl World {
     /// `job`.
     pub(super) fn validate_dial(&mut self, server: ServerId, job: JobId) {
         self.validate_document(server, job);
-        if self.site(server).calls.contains_key(&job) {
+        if self.host(server).calls.contains_key(&job) {
             self.invalid_request = Some("a server makes two simultaneous calls for one fax");
         }
     }
@@ -292,7 +293,7 @@ impl World {
     /// confirmed pages are kept.
     fn answer_call(&mut self, server: ServerId, job: JobId) {
         if let JobProgress::Incoming { confirmed, call: Some(call), .. } =
-            &mut self.job_mut(job).journey
+            &mut self.job_mut(job).progress
             && *call == (IncomingCall { server, stage: CallStage::Ringing })
         {
             call.stage = CallStage::Paging;
@@ -318,7 +319,7 @@ impl World {
     /// Confirms the pending page of an incoming call. Confirming the last page accepts the job.
     fn confirm_page(&mut self, server: ServerId, id: JobId) {
         let job = self.job_mut(id);
-        if let JobProgress::Incoming { confirmed, call: Some(call), .. } = &mut job.journey {
+        if let JobProgress::Incoming { confirmed, call: Some(call), .. } = &mut job.progress {
             *confirmed += 1;
             let is_complete = *confirmed == job.pages;
             call.stage = if is_complete { CallStage::Closing } else { CallStage::Paging };
@@ -337,11 +338,11 @@ impl World {
             return;
         }
         // A server that has only relayed the call is not the owner.
-        let mut owners = self.holders(id).filter(|&it| self.site(it).logic().owns(id));
+        let mut owners = self.holders(id).filter(|&it| self.host(it).logic().owns(id));
         let is_holder = self.holders(id).any(|it| it == server);
         let server = if is_holder { server } else { owners.next().unwrap_or(server) };
         drop(owners);
-        let replica_holder = self.site(server).logic().counts_on(id);
+        let replica_holder = self.host(server).logic().counts_on(id);
         let is_copy = |&holder: &ServerId| holder == server || Some(holder) == replica_holder;
         let held = self.holders(id).filter(is_copy).count() as u32;
         if held < self.copies() {

@@ -28,7 +28,7 @@ impl World {
         self.push_job_actions(actions);
         self.push_message_actions(actions);
         self.push_transfer_actions(actions);
-        for id in (0..self.sites.len()).map(ServerId::from) {
+        for id in (0..self.hosts.len()).map(ServerId::from) {
             self.push_server_actions(id, actions);
         }
         if self.is_timed() {
@@ -58,7 +58,7 @@ impl World {
                 Some(ClientState::Sends(_)) => self.push_enabled(actions, [Action::Arrive(id)]),
                 Some(ClientState::Sent(_) | ClientState::Done) | None => {}
             }
-            if let JobProgress::Incoming { call, told: notified_by, shown, .. } = &job.journey {
+            if let JobProgress::Incoming { call, told: notified_by, shown, .. } = &job.progress {
                 if call.is_some() {
                     self.push_enabled(
                         actions,
@@ -95,26 +95,26 @@ impl World {
     }
 
     fn push_server_actions(&self, id: ServerId, actions: &mut Vec<Action>) {
-        let site = self.site(id);
-        if site.state == RunState::Gone {
+        let host = self.host(id);
+        if host.state == RunState::Gone {
             return;
         }
-        for &diagnosis in &site.diagnoses {
+        for &diagnosis in &host.diagnoses {
             let candidates = [Action::Diagnose(id, diagnosis), Action::KeepLines(id, diagnosis)];
             self.push_enabled(actions, candidates);
         }
-        actions.extend(site.coding.iter().map(|&job| Action::Code(id, job)));
-        if let Some(job) = site.station.destinations.first(DESTINATION) {
+        actions.extend(host.coding.iter().map(|&job| Action::Code(id, job)));
+        if let Some(job) = host.station.destinations.first(DESTINATION) {
             self.push_enabled(actions, [Action::Dial(id, job)]);
         }
-        for &job in site.calls.keys() {
+        for &job in host.calls.keys() {
             self.push_enabled(actions, [Action::Confirm(id, job)]);
             for end in [CallEnd::Complete, CallEnd::Busy, CallEnd::Broken] {
                 self.push_enabled(actions, [Action::CallEnds(id, job, end)]);
             }
         }
-        actions.extend(site.probes.iter().map(|&peer| Action::Probe(id, peer)));
-        actions.extend(site.station.volatile.timers.keys().map(|&timer| Action::Elapse(id, timer)));
+        actions.extend(host.probes.iter().map(|&peer| Action::Probe(id, peer)));
+        actions.extend(host.station.volatile.timers.keys().map(|&timer| Action::Elapse(id, timer)));
         self.push_enabled(actions, [Action::Stop(id), Action::Restart(id), Action::Die(id)]);
         for part in FALLIBLE_PARTS {
             self.push_enabled(actions, [Action::Fail(id, part), Action::Repair(id, part)]);
@@ -122,8 +122,8 @@ impl World {
         if self.allows_pauses {
             self.push_enabled(actions, [Action::Pause(id)]);
         }
-        let toggled_congestion = !site.congested;
-        let toggled_drain = !site.draining;
+        let toggled_congestion = !host.congested;
+        let toggled_drain = !host.draining;
         self.push_enabled(
             actions,
             [Action::Congest(id, toggled_congestion), Action::Drain(id, toggled_drain)],
@@ -153,7 +153,7 @@ impl World {
                 let job = self.job(id);
                 !job.accepted
                     && matches!(
-                        job.journey,
+                        job.progress,
                         JobProgress::Incoming { call: None, given_up: false, .. }
                     )
                     && self.budget.losses > 0
@@ -177,42 +177,42 @@ impl World {
                 self.budget.losses > 0 && self.transfer(key).is_some_and(|t| !t.broken)
             }
             Action::LearnBroken(key) => self.transfer(key).is_some_and(|t| self.has_failed(t)),
-            Action::Diagnose(id, diagnosis) => self.site(id).diagnoses.contains(&diagnosis),
+            Action::Diagnose(id, diagnosis) => self.host(id).diagnoses.contains(&diagnosis),
             Action::KeepLines(id, diagnosis) => self.can_withhold_lines(id, &diagnosis),
             Action::Dial(id, job) => {
-                let site = self.site(id);
-                site.station.destinations.calls(DESTINATION) == 0
-                    && site.station.destinations.first(DESTINATION) == Some(job)
+                let host = self.host(id);
+                host.station.destinations.calls(DESTINATION) == 0
+                    && host.station.destinations.first(DESTINATION) == Some(job)
             }
-            Action::Code(id, job) => self.site(id).coding.contains(&job),
+            Action::Code(id, job) => self.host(id).coding.contains(&job),
             Action::Confirm(id, job) | Action::CallEnds(id, job, _)
-                if self.site(id).held_calls.contains(&job) =>
+                if self.host(id).held_calls.contains(&job) =>
             {
                 false
             }
             // The value in `calls` says whether the recipient has confirmed every page.
-            Action::Confirm(id, job) => self.site(id).calls.get(&job) == Some(&false),
+            Action::Confirm(id, job) => self.host(id).calls.get(&job) == Some(&false),
             Action::CallEnds(id, job, end) => match end {
-                CallEnd::Complete => self.site(id).calls.get(&job) == Some(&true),
+                CallEnd::Complete => self.host(id).calls.get(&job) == Some(&true),
                 CallEnd::Busy | CallEnd::NoAnswer | CallEnd::Broken => {
-                    self.budget.losses > 0 && self.site(id).calls.get(&job) == Some(&false)
+                    self.budget.losses > 0 && self.host(id).calls.get(&job) == Some(&false)
                 }
                 CallEnd::NotDialled | CallEnd::ModemFailed | CallEnd::Unconfirmed => false,
             },
-            Action::Probe(id, peer) => self.site(id).probes.contains(&peer),
+            Action::Probe(id, peer) => self.host(id).probes.contains(&peer),
             Action::Wait => self.time_to_next_deadline().is_some(),
             // Only a replay can take these, by starting with another world.
             Action::FirstStart | Action::StartClock => false,
             Action::Elapse(id, timer) => {
-                self.site(id).station.volatile.timers.contains_key(&timer)
+                self.host(id).station.volatile.timers.contains_key(&timer)
                     && !self.is_early(id, timer)
             }
-            Action::Stop(id) => self.budget.stops > 0 && self.site(id).is_up(),
+            Action::Stop(id) => self.budget.stops > 0 && self.host(id).is_up(),
             Action::StopWithin(id, _) => self.can_crash_mid_step(id),
-            Action::Restart(id) => self.site(id).state == RunState::Down,
+            Action::Restart(id) => self.host(id).state == RunState::Down,
             Action::Die(id) => {
                 self.budget.deaths > 0
-                    && self.site(id).state != RunState::Gone
+                    && self.host(id).state != RunState::Gone
                     && !self.is_queue(id)
             }
             Action::Fail(id, part) => {
@@ -223,16 +223,16 @@ impl World {
             }
             Action::Repair(id, part) => self.part_works(id, part) == Some(false),
             Action::Congest(id, congested) => {
-                let site = self.site(id);
-                site.is_up()
-                    && site.congested != congested
+                let host = self.host(id);
+                host.is_up()
+                    && host.congested != congested
                     && self.queue().is_none()
                     && (self.budget.failures > 0 || !congested)
             }
             Action::Drain(id, draining) => {
-                let site = self.site(id);
-                site.is_up()
-                    && site.draining != draining
+                let host = self.host(id);
+                host.is_up()
+                    && host.draining != draining
                     && !self.is_queue(id)
                     && (self.budget.failures > 0 || !draining)
             }
@@ -242,17 +242,17 @@ impl World {
     /// Returns whether `part` of server `id` works, or `None` if the server has failed permanently
     /// or the part cannot fail.
     fn part_works(&self, id: ServerId, part: Part) -> Option<bool> {
-        let site = Some(self.site(id)).filter(|site| site.state != RunState::Gone)?;
+        let host = Some(self.host(id)).filter(|host| host.state != RunState::Gone)?;
         match part {
-            Part::Disk => Some(site.station.disk.is_up()),
-            Part::Modem => Some(site.station.modem_works),
-            Part::Imaging => Some(site.imaging_works),
+            Part::Disk => Some(host.station.disk.is_up()),
+            Part::Modem => Some(host.station.modem_works),
+            Part::Imaging => Some(host.imaging_works),
             Part::Line => None,
         }
     }
 
     fn incoming_call_stage(&self, job: JobId) -> Option<CallStage> {
-        match self.job(job).journey {
+        match self.job(job).progress {
             JobProgress::Incoming { call: Some(IncomingCall { stage, .. }), .. } => Some(stage),
             _ => None,
         }
@@ -261,7 +261,7 @@ impl World {
     fn can_complete_upload(&self, id: JobId) -> bool {
         let Some(ClientState::Sends(to)) = self.job(id).sender() else { return false };
         let additional_space = pages_to_bytes(self.job(id).pages)
-            .saturating_sub(self.site(to).station.disk.stored_size(id));
+            .saturating_sub(self.host(to).station.disk.stored_size(id));
         self.has_space(to, (id, None), self.space_needed(to, id, false))
             && self.store_has_space(additional_space)
     }
@@ -273,28 +273,28 @@ impl World {
             diagnosis.subject,
             DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. }
         );
-        let site = self.site(id);
+        let host = self.host(id);
         is_for_peer
             && diagnosis.parts.has(Part::Line)
-            && site.diagnoses.contains(diagnosis)
-            && site.station.volatile.reservable_lines(self.unreserved_idle_lines(id)) > 0
+            && host.diagnoses.contains(diagnosis)
+            && host.station.volatile.reservable_lines(self.unreserved_idle_lines(id)) > 0
     }
 
     fn can_receive_call(&self, id: JobId) -> bool {
         let job = self.job(id);
         let home = job.home();
         job.can_start_incoming_call()
-            && self.site(home).can_call()
+            && self.host(home).can_call()
             && self.unreserved_idle_lines(home) > 0
     }
 
     fn can_request_image(&self, id: JobId, from: ServerId) -> bool {
         let job = self.job(id);
-        match &job.journey {
+        match &job.progress {
             JobProgress::Incoming { told: notified_by, shown: false, .. } => {
                 let envelope = Envelope::image_request(job.client, from, id);
                 notified_by.contains(&from)
-                    && self.site(from).is_up()
+                    && self.host(from).is_up()
                     && !self.is_in_flight(&envelope)
             }
             _ => false,
@@ -312,7 +312,7 @@ impl World {
     /// Returns whether `server` has space for `bytes` more of an incoming document. `document`
     /// holds its job and the sending server, which is `None` if a client sends it.
     fn has_space(&self, server: ServerId, document: IncomingKey, bytes: Bytes) -> bool {
-        let site = self.site(server);
+        let host = self.host(server);
         let (job, from) = document;
         let reserved_for_others = match from {
             Some(from) if self.is_queue(server) => {
@@ -320,14 +320,14 @@ impl World {
             }
             _ => Bytes::ZERO,
         };
-        site.is_up() && site.station.disk.fits_incoming(document, bytes + reserved_for_others)
+        host.is_up() && host.station.disk.fits_incoming(document, bytes + reserved_for_others)
     }
 
     /// Returns the space that job `id` needs on `server`: none if the server already stores the
     /// same image in the same form (encoded or not).
     pub(super) fn space_needed(&self, server: ServerId, id: JobId, is_encoded: bool) -> Bytes {
         let job = self.job(id);
-        let is_stored = self.site(server).station.disk.can_reuse_image(job.image, id, is_encoded);
+        let is_stored = self.host(server).station.disk.can_reuse_image(job.image, id, is_encoded);
         if is_stored { Bytes::ZERO } else { pages_to_bytes(job.pages) }
     }
 
@@ -335,7 +335,7 @@ impl World {
     pub(super) fn remaining_bytes(&self, transfer: &Transfer, pages: u32) -> Bytes {
         let TransferKey { from, to, job, .. } = transfer.tie;
         let needed = self.space_needed(to, job, transfer.is_encoded()).min(pages_to_bytes(pages));
-        needed.saturating_sub(self.site(to).station.disk.received_size((job, Some(from))))
+        needed.saturating_sub(self.host(to).station.disk.received_size((job, Some(from))))
     }
 
     fn receiver_has_space(&self, transfer: &Transfer, pages: u32) -> bool {
@@ -359,7 +359,7 @@ impl World {
     fn can_relay_page(&self, transfer: &Transfer) -> bool {
         let TransferKey { from, job, .. } = transfer.tie;
         let relaying =
-            matches!(self.site(from).station.page_state(job), Some(PageState::Relaying { .. }));
+            matches!(self.host(from).station.page_state(job), Some(PageState::Relaying { .. }));
         transfer.begun
             && !transfer.broken
             && relaying

@@ -34,14 +34,14 @@ impl World {
         let mut complete_jobs = SmallVec::new();
         // `shared_store_space` and `complete_jobs` are needed only while a received page is waiting
         // to be stored.
-        if self.site(server).station.has_pending_page() {
+        if self.host(server).station.has_pending_page() {
             shared_store_space = self.queue().map(|store| self.free_space_in_store(store));
             complete_jobs
                 .extend(self.job_ids().filter(|&id| self.pages(server, id) == self.job(id).pages));
         }
         let idle_lines = self.idle_lines(server);
-        let imaging_works = self.site(server).imaging_works;
-        let Self { sites, jobs, transfers, policy, .. } = self;
+        let imaging_works = self.host(server).imaging_works;
+        let Self { hosts, jobs, transfers, policy, .. } = self;
         let effects = &mut SmallVec::new();
         let mut view = StationView {
             server,
@@ -56,7 +56,7 @@ impl World {
             outputs,
             choose,
         };
-        Arc::make_mut(&mut sites[server.index()]).station.handle_event(event, &mut view);
+        Arc::make_mut(&mut hosts[server.index()]).station.handle_event(event, &mut view);
         for &effect in &*effects {
             self.apply_effect(server, effect);
         }
@@ -115,7 +115,7 @@ impl Environment for StationView<'_> {
         DocumentInfo {
             image: job.image,
             is_shared: self.jobs.iter().filter(|other| other.image == job.image).count() > 1,
-            is_outgoing: matches!(job.journey, JobProgress::Outgoing { .. }),
+            is_outgoing: matches!(job.progress, JobProgress::Outgoing { .. }),
             to: DESTINATION,
             priority: job.handling.priority,
             is_overdue: false,

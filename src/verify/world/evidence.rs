@@ -44,7 +44,7 @@ impl World {
     fn overtakes_work(&self, timer: Timer) -> bool {
         let has_work = !self.in_flight.is_empty()
             || !self.transfers.is_empty()
-            || self.sites.iter().any(|site| !site.diagnoses.is_empty());
+            || self.hosts.iter().any(|host| !host.diagnoses.is_empty());
         has_work && !matches!(timer, Timer::Heartbeat | Timer::State)
     }
 
@@ -67,7 +67,7 @@ impl World {
     /// be asked for its disk or its vote.
     fn participants(&self, server: ServerId) -> impl Iterator<Item = ServerId> + use<> {
         let indices = if self.copies() > 1 {
-            0..self.sites.len()
+            0..self.hosts.len()
         } else {
             server.index()..server.index() + 1
         };
@@ -94,18 +94,18 @@ impl World {
     }
 
     fn is_impaired(&self, id: ServerId) -> bool {
-        let site = self.site(id);
+        let host = self.host(id);
         let parts_work =
-            site.station.modem_works && site.imaging_works && site.station.disk.is_up();
+            host.station.modem_works && host.imaging_works && host.station.disk.is_up();
         !self.is_responsive(id)
             || !parts_work
-            || site.congested
-            || site.draining
+            || host.congested
+            || host.draining
             || self.copies() > 1 && self.is_heartbeat_missed(id)
     }
 
     fn is_heartbeat_missed(&self, id: ServerId) -> bool {
-        let Some(heartbeat) = self.site(id).logic().heartbeat() else { return false };
-        self.sites.iter().any(|peer| peer.logic().heeds(id, &heartbeat))
+        let Some(heartbeat) = self.host(id).logic().heartbeat() else { return false };
+        self.hosts.iter().any(|peer| peer.logic().heeds(id, &heartbeat))
     }
 }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::{ClientState, RunState, Site, TransferKey, World};
+use super::{ClientState, Host, RunState, TransferKey, World};
 use crate::base::ids::{JobId, ServerId};
 use crate::node::station::Event;
 use crate::protocol::{Input, Node, Part};
@@ -11,15 +11,15 @@ use crate::protocol::{Input, Node, Part};
 impl World {
     /// Stops server `id` and leaves it in `state`: `Down` if it can restart, otherwise `Gone`.
     pub(super) fn crash(&mut self, id: ServerId, state: RunState) {
-        let was_up = self.site(id).is_up();
-        let site = self.site_mut(id);
-        site.state = state;
+        let was_up = self.host(id).is_up();
+        let host = self.host_mut(id);
+        host.state = state;
         if !was_up {
             return;
         }
-        site.diagnoses.clear();
-        site.coding.clear();
-        site.probes.clear();
+        host.diagnoses.clear();
+        host.coding.clear();
+        host.probes.clear();
         self.calls.on_crash(id, self.lines_per_server);
         self.record_server_fault(id);
         self.pending_inputs.retain(|&(server, _)| server != id);
@@ -58,10 +58,10 @@ impl World {
 
     pub(super) fn restart(&mut self, id: ServerId) {
         self.calls.on_return(id);
-        let site = self.site_mut(id);
-        site.state = RunState::Up;
-        let congested = site.congested;
-        let draining = site.draining;
+        let host = self.host_mut(id);
+        host.state = RunState::Up;
+        let congested = host.congested;
+        let draining = host.draining;
         self.dispatch_event(id, Event::Restarted { congested, draining });
     }
 
@@ -70,10 +70,10 @@ impl World {
         self.lose_documents(id);
         // The server's state is never read again. Reset it, so that it does not distinguish worlds
         // (states of the model) that are otherwise equal.
-        let mut node = self.site(id).logic().clone();
+        let mut node = self.host(id).logic().clone();
         node.begin_anew();
-        let site = Site::new(node, None, self.site(id).station.disk.capacity());
-        self.sites[id.index()] = Arc::new(Site { state: RunState::Gone, ..site });
+        let host = Host::new(node, None, self.host(id).station.disk.capacity());
+        self.hosts[id.index()] = Arc::new(Host { state: RunState::Gone, ..host });
         self.dispatch_event(id, Event::Stopped);
     }
 
@@ -92,7 +92,7 @@ impl World {
     /// the shared store (the shared queue's disk) does not count as having lost a copy.
     fn lose_documents(&mut self, id: ServerId) {
         self.discard_partial_documents(id);
-        let stored = self.site(id).station.disk.jobs().map(|job| (job, self.pages(id, job)));
+        let stored = self.host(id).station.disk.jobs().map(|job| (job, self.pages(id, job)));
         let stored: Vec<(JobId, u32)> = stored.collect();
         self.dispatch_event(id, Event::DiskFailed);
         let queue = self.queue();
@@ -114,9 +114,9 @@ impl World {
             Part::Modem => self.fail_modem(id),
             Part::Imaging => {
                 self.budget.failures -= 1;
-                let site = self.site_mut(id);
-                site.imaging_works = false;
-                let interrupted_jobs = Vec::from_iter(std::mem::take(&mut site.coding));
+                let host = self.host_mut(id);
+                host.imaging_works = false;
+                let interrupted_jobs = Vec::from_iter(std::mem::take(&mut host.coding));
                 self.dispatch_event(id, Event::ImagingFailed(&interrupted_jobs));
             }
             Part::Line => unreachable!("lines never fail in a world"),
@@ -142,7 +142,7 @@ impl World {
             Part::Disk => self.dispatch_event(id, Event::DiskRepaired),
             Part::Modem => self.dispatch_event(id, Event::ModemRepaired),
             Part::Imaging => {
-                self.site_mut(id).imaging_works = true;
+                self.host_mut(id).imaging_works = true;
                 self.enqueue_input(id, Input::Usable(Part::Imaging));
             }
             Part::Line => unreachable!("lines never fail in a world"),

@@ -18,7 +18,7 @@ impl StartingWorld {
     }
 
     pub(in crate::verify) fn has_unstarted_server(&self) -> bool {
-        self.started_servers < self.world.sites.len()
+        self.started_servers < self.world.hosts.len()
     }
 
     pub(in crate::verify) fn start_next_server(&mut self, choose: &mut dyn FnMut(u32) -> u32) {

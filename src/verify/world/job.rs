@@ -22,7 +22,7 @@ pub struct Job {
     /// The priority, deferral and expiry requested by the sender.
     pub handling: JobOptions,
     /// The direction and progress of the fax.
-    pub(crate) journey: JobProgress,
+    pub(crate) progress: JobProgress,
     /// Whether the servers have accepted responsibility for the job.
     pub accepted: bool,
     /// Whether a server has declared that it cannot tell if the recipient got the fax.
@@ -154,7 +154,7 @@ impl Job {
             pages,
             image: job_with_same_image.map_or(id, |previous| previous.image),
             handling: options,
-            journey: progress,
+            progress,
             accepted: false,
             in_doubt: false,
             taken_over: false,
@@ -172,7 +172,7 @@ impl Job {
 
     /// Returns the stage of the job's incoming call to `server`, if there is one.
     pub(crate) fn call_at(&self, server: ServerId) -> Option<CallStage> {
-        match self.journey {
+        match self.progress {
             JobProgress::Incoming { call: Some(call), .. } if call.server == server => {
                 Some(call.stage)
             }
@@ -184,12 +184,12 @@ impl Job {
     /// no call is in progress and the caller has not given up.
     pub(crate) const fn can_start_incoming_call(&self) -> bool {
         !self.accepted
-            && matches!(self.journey, JobProgress::Incoming { call: None, given_up: false, .. })
+            && matches!(self.progress, JobProgress::Incoming { call: None, given_up: false, .. })
     }
 
     /// Returns whether the document has reached its recipient.
     pub const fn is_delivered(&self) -> bool {
-        match self.journey {
+        match self.progress {
             JobProgress::Outgoing { deliveries, .. } => deliveries > 0,
             JobProgress::Incoming { shown, .. } => shown,
         }
@@ -197,14 +197,14 @@ impl Job {
 
     /// Returns the submission state of the sending client, if a client sends this job.
     pub const fn sender(&self) -> Option<ClientState> {
-        match self.journey {
+        match self.progress {
             JobProgress::Outgoing { client, .. } => Some(client),
             JobProgress::Incoming { client, .. } => client,
         }
     }
 
     pub(super) fn sender_mut(&mut self) -> Option<&mut ClientState> {
-        match &mut self.journey {
+        match &mut self.progress {
             JobProgress::Outgoing { client, .. } => Some(client),
             JobProgress::Incoming { client, .. } => client.as_mut(),
         }
@@ -213,7 +213,7 @@ impl Job {
     /// Returns the slot for the job's incoming call, or `None` if the job is outgoing. The slot is
     /// empty while no call is in progress.
     pub(super) fn incoming_call_mut(&mut self) -> Option<&mut Option<IncomingCall>> {
-        match &mut self.journey {
+        match &mut self.progress {
             JobProgress::Outgoing { .. } => None,
             JobProgress::Incoming { call, .. } => Some(call),
         }

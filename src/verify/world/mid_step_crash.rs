@@ -35,7 +35,7 @@ impl World {
     /// because that action may restart it.
     pub(super) fn can_crash_mid_step(&self, server: ServerId) -> bool {
         let may_crash = self.budget.stops > 0 && self.pending_crash.is_none();
-        may_crash && self.site(server).state != RunState::Gone
+        may_crash && self.host(server).state != RunState::Gone
     }
 
     /// Crashes `server` if it is due to crash before journaling a received document. Returns
@@ -100,7 +100,7 @@ impl World {
     /// Crashes the server that was due to crash during this action. Returns whether there was one.
     pub(super) fn trigger_pending_crash(&mut self) -> bool {
         let Some((server, _)) = self.pending_crash.take() else { return false };
-        if self.site(server).is_up() {
+        if self.host(server).is_up() {
             self.crash(server, RunState::Down);
         }
         true

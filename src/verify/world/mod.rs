@@ -8,7 +8,7 @@
 //! ground truth about each fax, whatever the servers believe. The world has no randomness of its
 //! own: the code that drives it selects the next action and resolves the servers' random choices.
 //!
-//! A site is a server or the shared queue. The shared store is the shared queue's disk.
+//! A host is a server or the shared queue. The shared store is the shared queue's disk.
 
 mod action;
 mod canonical;
@@ -21,6 +21,7 @@ mod events;
 mod evidence;
 mod faults;
 mod first_start;
+mod host;
 mod job;
 mod job_spec;
 mod mid_step_crash;
@@ -28,7 +29,6 @@ mod noop_messages;
 mod pauses;
 mod round_numbers;
 mod setting;
-mod site;
 mod symmetry;
 mod transitions;
 
@@ -38,11 +38,11 @@ pub(crate) use deadlines::TimerOrder;
 pub(in crate::verify) use first_start::StartingWorld;
 
 pub(in crate::verify) use dial_log::DialViolation;
+use host::pages_to_bytes;
+pub(crate) use host::{Diagnosis, Host, RunState};
 pub(crate) use job::{CallStage, ClientState, IncomingCall, Job, JobProgress};
 pub use job_spec::JobSpec;
 pub use setting::{Budget, Setting};
-use site::pages_to_bytes;
-pub(crate) use site::{Diagnosis, RunState, Site};
 
 pub(crate) use crate::node::station::{PageState, TransferKey};
 
@@ -85,7 +85,7 @@ pub struct World {
     policy: Policy,
     lines_per_server: u32,
     /// Copy-on-write: unchanged servers are shared with predecessor and successor worlds.
-    sites: SmallVec<Arc<Site>, 4>,
+    hosts: SmallVec<Arc<Host>, 4>,
     jobs: SmallVec<Arc<Job>, 4>,
     /// Messages in flight, sorted.
     in_flight: Vec<Envelope>,
@@ -156,7 +156,7 @@ impl World {
     fn before_start(setting: &Setting, timer_order: TimerOrder) -> Self {
         let servers = setting.servers as usize;
         let setups =
-            (0..servers).map(|id| site::server_setup(id.into(), servers, setting.attempts));
+            (0..servers).map(|id| host::server_setup(id.into(), servers, setting.attempts));
         let setups: Vec<_> = setups.collect();
         assert!(!setting.policy.are_ideal(), "a central dispatcher is not supported");
         let assumptions = setting.policy.assumptions();
@@ -165,7 +165,7 @@ impl World {
             .policy
             .nodes(&ClusterLayout { domains: &domains, ..ClusterLayout::new(&setups, &[]) });
         let mutant = setting.policy.mutant();
-        let new_site = |node| Arc::new(Site::new(node, mutant, pages_to_bytes(setting.room)));
+        let new_host = |node| Arc::new(Host::new(node, mutant, pages_to_bytes(setting.room)));
         let mut jobs: SmallVec<Arc<Job>, 4> = SmallVec::new();
         for (index, &spec) in setting.jobs.iter().enumerate() {
             let previous = jobs.last().map(|job| &**job);
@@ -174,7 +174,7 @@ impl World {
         let mut world = Self {
             policy: setting.policy,
             lines_per_server: setting.lines,
-            sites: nodes.into_iter().map(new_site).collect(),
+            hosts: nodes.into_iter().map(new_host).collect(),
             jobs,
             in_flight: Vec::new(),
             transfers: Vec::new(),
@@ -197,7 +197,7 @@ impl World {
             world.calls.on_arrival(id);
         }
         world.is_symmetric = !world.is_timed() && world.nodes_are_symmetric();
-        for id in 0..world.sites.len() {
+        for id in 0..world.hosts.len() {
             world.enqueue_input(id.into(), Input::Restarted);
         }
         world
@@ -234,20 +234,20 @@ impl World {
             self.tidy_deadlines();
             self.calls.forget_spent_evidence();
             self.update_lost_copies();
-            let sites = &self.sites;
-            self.dials.retain(|job, server| sites[server.index()].station.disk.has(job));
+            let hosts = &self.hosts;
+            self.dials.retain(|job, server| hosts[server.index()].station.disk.has(job));
         }
         is_enabled
     }
 
     /// Returns the servers, followed by the shared queue if there is one.
-    pub fn sites(&self) -> &[Arc<Site>] {
-        &self.sites
+    pub fn hosts(&self) -> &[Arc<Host>] {
+        &self.hosts
     }
 
     /// Returns the servers mutably, so that equal ones can be interned.
-    pub(in crate::verify) fn sites_mut(&mut self) -> &mut [Arc<Site>] {
-        &mut self.sites
+    pub(in crate::verify) fn hosts_mut(&mut self) -> &mut [Arc<Host>] {
+        &mut self.hosts
     }
 
     /// Returns the jobs mutably, so that equal ones can be interned.
@@ -273,7 +273,7 @@ impl World {
     /// Returns whether every disk can hold all documents at once.
     pub(crate) fn has_ample_space(&self) -> bool {
         let total_pages: u32 = self.jobs.iter().map(|job| job.pages).sum();
-        self.sites.iter().all(|site| site.station.disk.capacity() >= pages_to_bytes(total_pages))
+        self.hosts.iter().all(|host| host.station.disk.capacity() >= pages_to_bytes(total_pages))
     }
 
     /// Returns the protocol that the servers run.
@@ -284,7 +284,7 @@ impl World {
     /// Returns the node that holds the shared queue and the shared document store, if there is one.
     /// In that case each client uses only its home server, the one with the same index.
     pub fn queue(&self) -> Option<ServerId> {
-        self.policy.have_queue().then(|| (self.sites.len() - 1).into())
+        self.policy.have_queue().then(|| (self.hosts.len() - 1).into())
     }
 
     /// Returns whether `id` is the shared queue, which has no line, fax modem or client.
@@ -318,13 +318,13 @@ impl World {
 
     /// Returns the nodes as a protocol's own invariants see them.
     pub(in crate::verify) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
-        let sites = self.sites.iter().enumerate();
-        sites.map(|(index, site)| {
+        let hosts = self.hosts.iter().enumerate();
+        hosts.map(|(index, host)| {
             let id = index.into();
             NodeState {
                 id,
-                node: site.logic(),
-                is_up: site.is_up(),
+                node: host.logic(),
+                is_up: host.is_up(),
                 is_paused: self.is_paused(id) || self.is_behind(id),
             }
         })
@@ -341,7 +341,7 @@ impl World {
 
     /// Returns the servers that share a failure domain, if any do.
     pub(in crate::verify) fn rack(&self) -> Option<[ServerId; 2]> {
-        rack(&self.policy.assumptions(), self.sites.len())
+        rack(&self.policy.assumptions(), self.hosts.len())
     }
 
     /// Returns the number of disks that must hold a job before it is accepted.
@@ -363,13 +363,13 @@ impl World {
     /// nothing.
     pub fn holders(&self, id: JobId) -> impl Iterator<Item = ServerId> {
         let pages = self.job(id).pages;
-        let servers = (0..self.sites.len()).map(ServerId::from);
+        let servers = (0..self.hosts.len()).map(ServerId::from);
         servers.filter(move |&server| self.pages(server, id) == pages)
     }
 
     /// Returns the number of pages of job `id` stored on `server`.
     pub fn pages(&self, server: ServerId, id: JobId) -> u32 {
-        self.site(server).station.disk.size(self.job(id).image, id).get() as u32
+        self.host(server).station.disk.size(self.job(id).image, id).get() as u32
     }
 
     /// Returns whether a transfer of job `id` has sent every page, so that it can complete without
@@ -383,17 +383,17 @@ impl World {
         Arc::make_mut(&mut self.jobs[id.index() - 1])
     }
 
-    fn site(&self, id: ServerId) -> &Site {
-        &self.sites[id.index()]
+    fn host(&self, id: ServerId) -> &Host {
+        &self.hosts[id.index()]
     }
 
-    fn site_mut(&mut self, id: ServerId) -> &mut Site {
-        Arc::make_mut(&mut self.sites[id.index()])
+    fn host_mut(&mut self, id: ServerId) -> &mut Host {
+        Arc::make_mut(&mut self.hosts[id.index()])
     }
 
     /// Queues `input` for `server`. The input is dropped if the server is not up.
     fn enqueue_input(&mut self, server: ServerId, input: Input) {
-        if self.site(server).is_up() {
+        if self.host(server).is_up() {
             self.pending_inputs.push_back((server, input));
         }
     }
@@ -424,7 +424,7 @@ impl World {
         };
         // A server whose disk has failed cannot record a confirmation.
         if let Input::CallEnded { job, end: CallEnd::Complete } = input
-            && self.site(server).station.disk.is_up()
+            && self.host(server).station.disk.is_up()
         {
             self.calls.on_confirmation(job);
         }
@@ -460,7 +460,7 @@ impl World {
         }
         step_log::begin_step(server, input);
         self.dispatch_event_with(server, Event::Input(input), outputs, choose);
-        step_log::end_step(self.site(server).logic(), outputs.iter());
+        step_log::end_step(self.host(server).logic(), outputs.iter());
         self.drop_misaddressed(outputs);
         if instant_timer(outputs).is_some_and(|timer| self.is_timer_loop(server, timer)) {
             self.invalid_request = Some(ENDLESS_LOOP);
@@ -505,19 +505,19 @@ impl World {
             };
             // A server that is down may discard its copy when it restarts.
             let running_holder_count =
-                self.holders(id).filter(|&holder| self.site(holder).is_up()).count();
+                self.holders(id).filter(|&holder| self.host(holder).is_up()).count();
             let pages = self.job(id).pages;
-            let relies_on_lost_copy = |site: &Arc<Site>| {
-                let peer = site.logic().counts_on(id).filter(|_| site.is_up());
+            let relies_on_lost_copy = |host: &Arc<Host>| {
+                let peer = host.logic().counts_on(id).filter(|_| host.is_up());
                 peer.is_some_and(|peer| self.pages(peer, id) < pages)
             };
-            let is_owner = |site: &Arc<Site>| site.is_up() && site.logic().owns(id);
+            let is_owner = |host: &Arc<Host>| host.is_up() && host.logic().owns(id);
             if self.job(id).copies_lost > 0
                 && self.job(id).made_good
-                && self.sites.iter().any(is_owner)
+                && self.hosts.iter().any(is_owner)
                 && running_holder_count as u32 >= self.copies()
                 && !self.in_flight.iter().any(may_vouch_for_lost_copy)
-                && !self.sites.iter().any(relies_on_lost_copy)
+                && !self.hosts.iter().any(relies_on_lost_copy)
             {
                 let job = self.job_mut(id);
                 (job.copies_lost, job.made_good) = (0, false);
@@ -535,17 +535,18 @@ impl World {
             |t: &&Transfer| t.in_call && (t.tie.from == server || t.tie.to == server);
         let peer_calls = self.transfers.iter().filter(is_peer_call).count();
         self.lines_per_server
-            .saturating_sub((self.site(server).calls.len() + incoming_calls + peer_calls) as u32)
+            .saturating_sub((self.host(server).calls.len() + incoming_calls + peer_calls) as u32)
     }
 
     /// Returns the number of lines of `server` that are idle and not reserved.
     fn unreserved_idle_lines(&self, server: ServerId) -> u32 {
-        self.idle_lines(server).saturating_sub(self.site(server).station.volatile.promises.lines())
+        self.idle_lines(server)
+            .saturating_sub(self.host(server).station.volatile.reservations.lines())
     }
 
     /// Returns the free, unreserved space in the shared store.
     fn free_space_in_store(&self, store: ServerId) -> Bytes {
-        self.site(store).station.disk.free().saturating_sub(self.reserved_in_store())
+        self.host(store).station.disk.free().saturating_sub(self.reserved_in_store())
     }
 
     /// Returns the space that the shared store, if any, reserves for documents that are on their
@@ -553,9 +554,9 @@ impl World {
     /// Without this reservation, a server and the store could deadlock, each full of documents for
     /// the other.
     fn reserved_in_store(&self) -> Bytes {
-        let servers = (0..self.sites.len()).map(ServerId::from);
+        let servers = (0..self.hosts.len()).map(ServerId::from);
         let reserved_for = |server| {
-            let jobs = self.site(server).station.disk.jobs();
+            let jobs = self.host(server).station.disk.jobs();
             jobs.map(move |job| self.reserved_in_store_for(server, job)).sum::<Bytes>()
         };
         servers.map(reserved_for).sum()
@@ -569,8 +570,8 @@ impl World {
         let is_arriving =
             |t: &Transfer| t.begun && (t.tie.from, t.tie.to, t.tie.job) == (server, store, job);
         let store_has_job =
-            self.site(store).station.disk.has(job) || self.transfers.iter().any(is_arriving);
-        if store_has_job { Bytes::ZERO } else { self.site(server).station.disk.stored_size(job) }
+            self.host(store).station.disk.has(job) || self.transfers.iter().any(is_arriving);
+        if store_has_job { Bytes::ZERO } else { self.host(server).station.disk.stored_size(job) }
     }
 
     /// Returns whether the shared store has `bytes` of unreserved space. True if there is no
@@ -585,7 +586,7 @@ impl World {
         if self.queue().is_some() {
             return Some(job.home()).filter(|&home| self.is_responsive(home));
         }
-        let servers = self.sites.len();
+        let servers = self.hosts.len();
         let candidates =
             (0..servers).map(|offset| ServerId::from((job.home().index() + offset) % servers));
         candidates.into_iter().find(|&server| self.is_responsive(server))

@@ -51,10 +51,10 @@ impl World {
             }
             _ => false,
         };
-        self.site(to).logic().stays_idle(from, &message, is_handover_in_flight) && {
+        self.host(to).logic().stays_idle(from, &message, is_handover_in_flight) && {
             let preview = crash::catch(|| self.preview_delivery(to, from, message));
             preview
-                .is_ok_and(|(node, outputs)| outputs.is_empty() && node == *self.site(to).logic())
+                .is_ok_and(|(node, outputs)| outputs.is_empty() && node == *self.host(to).logic())
         }
     }
 
@@ -87,7 +87,7 @@ impl World {
         from: ServerId,
         message: Message,
     ) -> (DynNode, Vec<Output>) {
-        let mut node = self.site(id).logic().clone();
+        let mut node = self.host(id).logic().clone();
         let mut outputs = Vec::new();
         let from = Node::Server(from);
         node.step(Input::Received { from, message }, &mut outputs);

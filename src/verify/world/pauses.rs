@@ -39,18 +39,18 @@ impl World {
 
     /// Returns whether server `id` is up and not paused.
     pub(in crate::verify) fn is_responsive(&self, id: ServerId) -> bool {
-        self.site(id).is_up() && !self.is_paused(id)
+        self.host(id).is_up() && !self.is_paused(id)
     }
 
     pub(super) fn can_pause(&self, id: ServerId) -> bool {
-        let Some(site) = self.sites.get(id.index()) else { return false };
+        let Some(host) = self.hosts.get(id.index()) else { return false };
         let is_calling_or_uploading = |job: &std::sync::Arc<super::Job>| {
             job.call_at(id).is_some() || job.sender() == Some(ClientState::Sends(id))
         };
         self.budget.stops > 0
             && self.is_responsive(id)
-            && site.calls.is_empty()
-            && site.probes.is_empty()
+            && host.calls.is_empty()
+            && host.probes.is_empty()
             && !self.jobs.iter().any(is_calling_or_uploading)
             && !self.transfers.iter().any(|it| it.tie.from == id || it.tie.to == id)
     }

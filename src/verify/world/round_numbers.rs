@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::{Envelope, Payload, Site, World};
+use super::{Envelope, Host, Payload, World};
 use crate::base::ids::ServerId;
 use crate::protocol::{DiagnosisReason, HandoverId, Message, Node};
 
@@ -21,11 +21,11 @@ type RoundsInUse = SmallVec<HandoverId, 8>;
 impl World {
     /// Renumbers each server's rounds from 1, preserving their order, if the protocol allows it.
     pub fn renumber_rounds(&mut self) {
-        if !self.sites.iter().all(|site| site.logic().renumbers()) {
+        if !self.hosts.iter().all(|host| host.logic().renumbers()) {
             return;
         }
         let mut in_use: SmallVec<RoundsInUse, 4> =
-            self.sites.iter().map(|_| RoundsInUse::new()).collect();
+            self.hosts.iter().map(|_| RoundsInUse::new()).collect();
         self.visit_rounds(|server, round| {
             let rounds = &mut in_use[server.index()];
             if round > 0 && !rounds.contains(&round) {
@@ -33,33 +33,33 @@ impl World {
             }
         });
         in_use.iter_mut().for_each(|rounds| rounds.sort_unstable());
-        let is_canonical = |(site, rounds): (&Arc<Site>, &RoundsInUse)| {
-            let highest = [rounds.last().copied(), site.logic().last_round()];
+        let is_canonical = |(host, rounds): (&Arc<Host>, &RoundsInUse)| {
+            let highest = [rounds.last().copied(), host.logic().last_round()];
             highest.into_iter().flatten().all(|last| last as usize == rounds.len())
         };
-        if self.sites.iter().zip(&in_use).all(is_canonical) {
+        if self.hosts.iter().zip(&in_use).all(is_canonical) {
             return;
         }
         let mut renumber = |server: ServerId, round: &mut HandoverId| {
             let rank = in_use[server.index()].partition_point(|&other| other <= *round);
             *round = rank as HandoverId;
         };
-        for (id, site) in self.sites.iter_mut().enumerate() {
-            let site = Arc::make_mut(site);
-            site.station.node_mut().rounds_mut(id.into(), &mut renumber);
-            if let Some(last) = site.station.node_mut().last_round_mut() {
+        for (id, host) in self.hosts.iter_mut().enumerate() {
+            let host = Arc::make_mut(host);
+            host.station.node_mut().rounds_mut(id.into(), &mut renumber);
+            if let Some(last) = host.station.node_mut().last_round_mut() {
                 renumber(id.into(), last);
             }
-            for diagnosis in &mut site.diagnoses {
+            for diagnosis in &mut host.diagnoses {
                 if let DiagnosisReason::Peer { asker: requester, round, .. } =
                     &mut diagnosis.subject
                 {
                     renumber(*requester, round);
                 }
             }
-            site.diagnoses.sort_unstable();
-            if site.station.volatile.timers.keys().any(|timer| timer.is_custom()) {
-                site.station
+            host.diagnoses.sort_unstable();
+            if host.station.volatile.timers.keys().any(|timer| timer.is_custom()) {
+                host.station
                     .map_timers(|timer| timer.with_rounds_visited(id.into(), &mut renumber));
             }
         }
@@ -79,12 +79,12 @@ impl World {
 
     /// Calls `visit` for each round number in use, with the server that issued it.
     fn visit_rounds(&self, mut visit: impl FnMut(ServerId, HandoverId)) {
-        for (id, site) in self.sites.iter().enumerate() {
-            site.logic().rounds(id.into(), &mut |server, &round| visit(server, round));
-            for timer in site.station.volatile.timers.keys().filter(|timer| timer.is_custom()) {
+        for (id, host) in self.hosts.iter().enumerate() {
+            host.logic().rounds(id.into(), &mut |server, &round| visit(server, round));
+            for timer in host.station.volatile.timers.keys().filter(|timer| timer.is_custom()) {
                 timer.with_rounds_visited(id.into(), &mut |server, round| visit(server, *round));
             }
-            for diagnosis in &site.diagnoses {
+            for diagnosis in &host.diagnoses {
                 if let DiagnosisReason::Peer { asker: requester, round, .. } = diagnosis.subject {
                     visit(requester, round);
                 }

@@ -43,8 +43,8 @@ pub struct Budget {
 }
 
 impl Setting {
-    /// Returns the number of sites: the servers plus the shared queue, if any.
-    pub const fn sites(&self) -> u32 {
+    /// Returns the number of hosts: the servers plus the shared queue, if any.
+    pub const fn hosts(&self) -> u32 {
         self.servers + self.policy.have_queue() as u32
     }
 }

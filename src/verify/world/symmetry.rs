@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::{ClientState, Diagnosis, Envelope, Job, JobProgress, Payload, Site, World};
+use super::{ClientState, Diagnosis, Envelope, Host, Job, JobProgress, Payload, World};
 use crate::base::ids::ServerId;
 use crate::base::ordering::CollectByInsertion as _;
 use crate::protocol::{DiagnosisReason, Message, Node, Term};
@@ -52,7 +52,7 @@ impl World {
     /// Returns the last two servers if they can be swapped: their clients have no faxes and IDs do
     /// not matter.
     fn symmetric_pair(&self) -> Option<[ServerId; 2]> {
-        let first = self.sites.len().checked_sub(2)?;
+        let first = self.hosts.len().checked_sub(2)?;
         let have_no_jobs = self.jobs.iter().all(|job| job.home().index() < first);
         (have_no_jobs && self.is_symmetric).then(|| [first, first + 1].map(ServerId::from))
     }
@@ -62,13 +62,13 @@ impl World {
     /// is needed because a protocol that wraps another may inherit the declaration without
     /// forwarding [`take_place_of`](crate::protocol::Protocol::take_place_of).
     pub(super) fn nodes_are_symmetric(&self) -> bool {
-        let Some(first) = self.sites.len().checked_sub(2) else { return false };
+        let Some(first) = self.hosts.len().checked_sub(2) else { return false };
         if self.policy.assumptions().names_matter {
             return false;
         }
         let mut swapped = self.clone();
         swapped.swap_servers(first.into(), (first + 1).into());
-        swapped.sites.iter().zip(&self.sites).all(|(swapped, site)| swapped.logic() == site.logic())
+        swapped.hosts.iter().zip(&self.hosts).all(|(swapped, host)| swapped.logic() == host.logic())
     }
 
     /// Returns whether the next step may depend on the IDs of the two symmetric servers: both have
@@ -81,7 +81,7 @@ impl World {
     /// Returns whether a client whose server is down may have to choose a symmetric server.
     pub(in crate::verify) fn needs_client_failover(&self) -> bool {
         let needs_failover = |job: &Arc<Job>| {
-            job.sender() == Some(ClientState::Waits) && !self.site(job.home()).is_up()
+            job.sender() == Some(ClientState::Waits) && !self.host(job.home()).is_up()
         };
         self.symmetric_pair().is_some() && self.jobs.iter().any(needs_failover)
     }
@@ -95,7 +95,7 @@ impl World {
         });
         let transfer_terms = self.transfers.iter().filter_map(|transfer| transfer.message.term());
         let mut terms: SmallVec<Term, 8> = message_terms.chain(transfer_terms).collect();
-        self.sites.iter().for_each(|site| site.logic().terms(&mut |term| terms.push(term)));
+        self.hosts.iter().for_each(|host| host.logic().terms(&mut |term| terms.push(term)));
         terms.retain(|term| pair.contains(&term.server));
         let is_tied = |a: &Term| terms.iter().any(|b| a.number == b.number && a.server != b.server);
         terms.iter().any(is_tied)
@@ -104,25 +104,25 @@ impl World {
     /// Returns a sort key that summarizes a server's condition and workload and does not depend on
     /// its ID.
     fn workload_key(&self, id: ServerId) -> impl Ord {
-        let site = self.site(id);
-        let view = site.logic().view();
+        let host = self.host(id);
+        let view = host.logic().view();
         let parts_working =
-            [site.station.modem_works, site.imaging_works, site.station.disk.is_up()];
+            [host.station.modem_works, host.imaging_works, host.station.disk.is_up()];
         let counts = [
             view.jobs,
             view.helping,
             view.asking,
             view.promised,
-            site.station.disk.jobs().count(),
-            site.station.volatile.promises.len(),
-            site.station.volatile.timers.len(),
-            site.diagnoses.len(),
-            site.coding.len(),
-            site.calls.len(),
-            site.probes.len(),
+            host.station.disk.jobs().count(),
+            host.station.volatile.reservations.len(),
+            host.station.volatile.timers.len(),
+            host.diagnoses.len(),
+            host.coding.len(),
+            host.calls.len(),
+            host.probes.len(),
         ];
         let messages = self.custom_message_counts(id);
-        (site.state, parts_working, site.congested, site.draining, counts, messages)
+        (host.state, parts_working, host.congested, host.draining, counts, messages)
     }
 
     /// Counts the custom messages in flight from and to a server. They may be all that tells two
@@ -147,12 +147,12 @@ impl World {
         };
         self.dials.remap_servers(&map_id);
         self.calls.remap_servers(&map_id);
-        let original = self.sites.clone();
-        self.sites.swap(first.index(), second.index());
-        for (site, original) in self.sites.iter_mut().zip(&original) {
-            let site = Arc::make_mut(site);
-            site.station.node_mut().take_place_of(original.logic(), &map_id);
-            site.remap_servers(&map_id);
+        let original = self.hosts.clone();
+        self.hosts.swap(first.index(), second.index());
+        for (host, original) in self.hosts.iter_mut().zip(&original) {
+            let host = Arc::make_mut(host);
+            host.station.node_mut().take_place_of(original.logic(), &map_id);
+            host.remap_servers(&map_id);
         }
         for Envelope { from, to, parcel: payload } in &mut self.in_flight {
             for node in [from, to] {
@@ -175,7 +175,7 @@ impl World {
             if let Some(ClientState::Sends(server) | ClientState::Sent(server)) = job.sender_mut() {
                 *server = map_id(*server);
             }
-            match &mut job.journey {
+            match &mut job.progress {
                 JobProgress::Outgoing { reports, .. } => {
                     *reports = reports
                         .iter()
@@ -197,7 +197,7 @@ fn remap_message(message: &mut Message, map_id: &impl Fn(ServerId) -> ServerId) 
     message.visit_custom_servers(&mut |id| *id = map_id(*id));
 }
 
-impl Site {
+impl Host {
     fn remap_servers(&mut self, map_id: &impl Fn(ServerId) -> ServerId) {
         self.station.remap_servers(map_id);
         self.probes = self.probes.iter().map(|&peer| map_id(peer)).collect_by_insertion();

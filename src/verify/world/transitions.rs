@@ -3,8 +3,8 @@
 //! `faults`.
 //!
 //! A server consists of its protocol node and its station, which manages the server's resources.
-//! The node receives inputs, and the station receives events. `site(id)` is the state of one
-//! server, and a job's `journey` is its progress.
+//! The node receives inputs, and the station receives events. `host(id)` is the state of one
+//! server.
 
 use super::{
     Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, Job,
@@ -31,7 +31,7 @@ impl World {
             }
             Action::GiveUp(job) => {
                 self.budget.losses -= 1;
-                if let JobProgress::Incoming { given_up, .. } = &mut self.job_mut(job).journey {
+                if let JobProgress::Incoming { given_up, .. } = &mut self.job_mut(job).progress {
                     *given_up = true;
                 }
             }
@@ -70,8 +70,8 @@ impl World {
             }
             Action::Confirm(server, job) => {
                 // `true` records that the recipient has confirmed every page.
-                self.site_mut(server).calls.insert(job, true);
-                if let JobProgress::Outgoing { deliveries, .. } = &mut self.job_mut(job).journey {
+                self.host_mut(server).calls.insert(job, true);
+                if let JobProgress::Outgoing { deliveries, .. } = &mut self.job_mut(job).progress {
                     *deliveries += 1;
                 }
                 self.calls.on_delivery(job, Some(server));
@@ -106,14 +106,14 @@ impl World {
                 if congested {
                     self.budget.failures -= 1;
                 }
-                self.site_mut(server).congested = congested;
+                self.host_mut(server).congested = congested;
                 self.enqueue_input(server, Input::Congestion(congested));
             }
             Action::Drain(server, draining) => {
                 if draining {
                     self.budget.failures -= 1;
                 }
-                self.site_mut(server).draining = draining;
+                self.host_mut(server).draining = draining;
                 self.enqueue_input(server, Input::Drain(draining));
             }
         }
@@ -132,8 +132,8 @@ impl World {
     }
 
     fn finish_encoding(&mut self, server: ServerId, job: JobId) {
-        self.site_mut(server).coding.remove(&job);
-        if let Job { journey: JobProgress::Outgoing { .. }, pages, .. } = *self.job(job) {
+        self.host_mut(server).coding.remove(&job);
+        if let Job { progress: JobProgress::Outgoing { .. }, pages, .. } = *self.job(job) {
             self.dispatch_event(server, Event::ImageReplaced(job, pages_to_bytes(pages)));
         }
         self.dispatch_event(server, Event::Encoded(job));
@@ -167,7 +167,7 @@ impl World {
     fn on_resubmission(&mut self, id: JobId) {
         if self.job(id).copies_lost > 0 && self.holders(id).next().is_none() {
             let is_relied_on =
-                self.sites.iter().any(|it| it.is_up() && it.logic().counts_on(id).is_some());
+                self.hosts.iter().any(|it| it.is_up() && it.logic().counts_on(id).is_some());
             self.job_mut(id).copies_lost = u32::from(is_relied_on);
         }
     }
@@ -183,7 +183,7 @@ impl World {
         let job = self.job_mut(id);
         let client = job.client;
         let options = job.handling;
-        let request = match job.journey {
+        let request = match job.progress {
             JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
             JobProgress::Incoming { .. } => Request::Keep(client),
         };
@@ -220,7 +220,7 @@ impl World {
         let server = self.job(id).home();
         let client = self.job(id).client;
         let stored_pages = self.pages(server, id);
-        if let JobProgress::Incoming { confirmed, call, .. } = &mut self.job_mut(id).journey {
+        if let JobProgress::Incoming { confirmed, call, .. } = &mut self.job_mut(id).progress {
             *confirmed = stored_pages.min(*confirmed);
             *call = Some(IncomingCall { server, stage: CallStage::Ringing });
         }
@@ -230,7 +230,7 @@ impl World {
     fn receive_page(&mut self, id: JobId) {
         let pages = self.job(id).pages;
         if let JobProgress::Incoming { confirmed, call: Some(call), .. } =
-            &mut self.job_mut(id).journey
+            &mut self.job_mut(id).progress
         {
             call.stage = CallStage::Holding;
             let server = call.server;
@@ -259,14 +259,14 @@ impl World {
     /// in which servers do not notify clients.
     fn discover_by_polling(&mut self, job: JobId, server: ServerId) {
         if self.policy.assumptions().clients_look
-            && let JobProgress::Incoming { told: notified_by, .. } = &mut self.job_mut(job).journey
+            && let JobProgress::Incoming { told: notified_by, .. } = &mut self.job_mut(job).progress
         {
             notified_by.insert(server);
         }
     }
 
     pub(super) fn end_outgoing_call(&mut self, server: ServerId, job: JobId, end: CallEnd) {
-        let was_held = self.site(server).held_calls.contains(&job);
+        let was_held = self.host(server).held_calls.contains(&job);
         if let Some(confirmed) = self.release_outgoing_line(server, job) {
             let end = match confirmed {
                 true => CallEnd::Complete,
@@ -280,9 +280,9 @@ impl World {
 
     /// Removes an outgoing call, if there is one, and returns whether every page was confirmed.
     pub(super) fn release_outgoing_line(&mut self, server: ServerId, job: JobId) -> Option<bool> {
-        let site = self.site_mut(server);
-        site.held_calls.remove(&job);
-        let confirmed = site.calls.remove(&job)?;
+        let host = self.host_mut(server);
+        host.held_calls.remove(&job);
+        let confirmed = host.calls.remove(&job)?;
         self.dispatch_event(server, Event::OutboundCallEnded(DESTINATION));
         Some(confirmed)
     }
@@ -290,7 +290,7 @@ impl World {
     /// Tells `server` that a line is usable, if the server is in a state to make a call and has a
     /// free line.
     pub(super) fn notify_line_idle(&mut self, server: ServerId) {
-        if self.site(server).can_call()
+        if self.host(server).can_call()
             && !self.is_paused(server)
             && self.unreserved_idle_lines(server) > 0
         {
@@ -301,9 +301,9 @@ impl World {
     /// Notifies the server `freed_at` that its disk has free space. If `freed_at` is the shared
     /// queue, also notifies the servers that have a page waiting for space.
     pub(super) fn notify_space_freed(&mut self, freed_at: ServerId) {
-        for server in (0..self.sites.len()).map(ServerId::from) {
+        for server in (0..self.hosts.len()).map(ServerId::from) {
             if server == freed_at
-                || self.is_queue(freed_at) && self.site(server).station.has_pending_page()
+                || self.is_queue(freed_at) && self.host(server).station.has_pending_page()
             {
                 self.dispatch_event(server, Event::SpaceAvailable);
             }
@@ -314,7 +314,7 @@ impl World {
     /// sessions break when it crashes and are re-established after it restarts.
     pub(super) fn send_message(&mut self, envelope: Envelope) {
         if let Node::Server(to) = envelope.to
-            && !self.site(to).is_up()
+            && !self.host(to).is_up()
         {
             return;
         }
@@ -344,7 +344,7 @@ impl World {
                 // A client that already has the image answers any message about the job by
                 // acknowledging the image again, because the earlier acknowledgement may not have
                 // reached this server.
-                if matches!(self.job(job).journey, JobProgress::Incoming { shown: true, .. }) {
+                if matches!(self.job(job).progress, JobProgress::Incoming { shown: true, .. }) {
                     self.send_message(reply(Payload::Shown(job)));
                 } else if !message.is_document() {
                     self.send_message(reply(Payload::Told(job)));
@@ -363,7 +363,7 @@ impl World {
         // With a shared queue, the client fetches the fax from its home server, regardless of which
         // server notified the client.
         let source = if queue.is_some() { job.home() } else { server };
-        match (&mut job.journey, message) {
+        match (&mut job.progress, message) {
             (JobProgress::Outgoing { client, reports, .. }, Message::Result { result, .. }) => {
                 reports.insert((server, result));
                 *client = ClientState::Done;
@@ -474,11 +474,11 @@ impl World {
     /// `client_only_lines` lines for its own clients.
     fn finish_diagnosis(&mut self, id: ServerId, diagnosis: &Diagnosis, client_only_lines: u32) {
         let &Diagnosis { parts, subject, reserve } = diagnosis;
-        let site = self.site_mut(id);
-        if let Some(index) = site.diagnoses.iter().position(|other| other == diagnosis) {
-            site.diagnoses.remove(index);
+        let host = self.host_mut(id);
+        if let Some(index) = host.diagnoses.iter().position(|other| other == diagnosis) {
+            host.diagnoses.remove(index);
         }
-        let imaging_works = site.imaging_works;
+        let imaging_works = host.imaging_works;
         let lines_in_service = self.lines_per_server;
         let request =
             station::DiagnosisRequest { parts, subject, reserve: reserve.map(pages_to_bytes) };
@@ -500,15 +500,15 @@ impl World {
     /// If the peer has crashed, its messages in flight are dropped. A call takes longer than any
     /// message, so a message that has not arrived by the end of the call never will.
     fn finish_probe(&mut self, id: ServerId, peer: ServerId) {
-        self.site_mut(id).probes.remove(&peer);
-        let end = if !self.site(id).station.modem_works || self.unreserved_idle_lines(id) == 0 {
+        self.host_mut(id).probes.remove(&peer);
+        let end = if !self.host(id).station.modem_works || self.unreserved_idle_lines(id) == 0 {
             CallEnd::NotDialled
-        } else if !self.site(peer).is_up() {
+        } else if !self.host(peer).is_up() {
             self.in_flight.retain(|envelope| envelope.from != Node::Server(peer));
             CallEnd::Broken
         } else if self.is_paused(peer) {
             CallEnd::Broken
-        } else if !self.site(peer).station.modem_works || self.unreserved_idle_lines(peer) == 0 {
+        } else if !self.host(peer).station.modem_works || self.unreserved_idle_lines(peer) == 0 {
             CallEnd::Busy
         } else {
             CallEnd::Complete

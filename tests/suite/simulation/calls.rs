@@ -220,24 +220,24 @@ fn no_channel_stays_idle_while_faxes_are_waiting() {
 fn servers_share_one_queue_for_the_channels_of_a_trunk() {
     let base_overrides =
         ["traffic.first.interval=\"40 s\"", "traffic.first.at-most=5", "trunks.sip.channels=1"];
-    // Returns the index of the traffic flow and the submission time of each fax, in order of
+    // Returns the index of the traffic source and the submission time of each fax, in order of
     // delivery.
     let delivery_order = |overrides: &[&str]| {
         let (_, settlements) = simulate(SHARED_TRUNK, &[&base_overrides, overrides].concat());
         let mut finished: Vec<_> = settlements
             .0
             .iter()
-            .map(|(settlement, at, _)| (*at, settlement.arrived, settlement.flow))
+            .map(|(settlement, at, _)| (*at, settlement.arrived, settlement.source))
             .collect();
         finished.sort_unstable();
-        finished.into_iter().map(|(_, arrived, flow)| (flow, arrived)).collect::<Vec<_>>()
+        finished.into_iter().map(|(_, arrived, source)| (source, arrived)).collect::<Vec<_>>()
     };
     let fifo_order = delivery_order(&[]);
     assert!(fifo_order.iter().map(|(_, arrived)| arrived).is_sorted(), "{fifo_order:?}");
     let priority_order = delivery_order(&["traffic.first.priority=1"]);
     // Skip the first fax, which finds the channel free whatever its priority.
-    let flows: Vec<_> = priority_order.iter().skip(1).map(|(flow, _)| *flow).collect();
-    assert!(flows.is_sorted(), "all urgent faxes come first: {priority_order:?}");
+    let sources: Vec<_> = priority_order.iter().skip(1).map(|(source, _)| *source).collect();
+    assert!(sources.is_sorted(), "all urgent faxes come first: {priority_order:?}");
 }
 
 /// A trunk with three channels for a server with twelve lines.

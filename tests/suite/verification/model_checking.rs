@@ -255,7 +255,7 @@ fn polling_client_finds_fax_received_just_before_crash() {
     });
     assert!(world.apply(&Action::Call(job)) && world.apply(&Action::Page(job)));
     // A diagnosis is the server's check of its own components. `Stop` crashes the server.
-    let diagnosis = Action::Diagnose(server, world.sites()[0].diagnoses[0]);
+    let diagnosis = Action::Diagnose(server, world.hosts()[0].diagnoses[0]);
     assert!(world.apply(&diagnosis) && world.apply(&Action::Stop(server)));
     assert_eq!(walk::run_to_quiescence(&mut world, &mut Vec::new()), Ok(()));
     assert!(world.job(job).is_delivered());
@@ -380,7 +380,7 @@ fn no_op_messages_change_nothing_and_remain_no_ops() {
             for &envelope in &no_ops {
                 let mut after = state.world.clone();
                 after.apply(&Action::Deliver(envelope));
-                assert_eq!(after.sites(), state.world.sites(), "{envelope}");
+                assert_eq!(after.hosts(), state.world.hosts(), "{envelope}");
                 assert_eq!(after.transfers(), state.world.transfers(), "{envelope}");
                 assert_eq!(
                     after.in_flight().len() + 1,
@@ -420,7 +420,7 @@ fn clearing_dead_variables_preserves_successors() {
         state
     };
     let probe_count =
-        |state: &State| state.world.sites().iter().map(|site| site.probes.len()).sum::<usize>();
+        |state: &State| state.world.hosts().iter().map(|site| site.probes.len()).sum::<usize>();
     let mut total = 0_u64;
     let mut compared = 0_u64;
     for system in small_systems() {

@@ -140,7 +140,7 @@ fn read_entries(
 /// Lists the entries of all journals in time order, one per line, as they are recorded.
 fn list_entries(scenario: &Scenario, folder: &Path) -> Result<String, Failure> {
     let mut entries = Vec::new();
-    for server in (0..scenario.sites().len()).map(ServerId::from) {
+    for server in (0..scenario.hosts().len()).map(ServerId::from) {
         entries.extend(read_entries(scenario, folder, server)?.into_iter().map(|it| (server, it)));
     }
     entries.stable_sort_by_key(|(_, entry)| entry.at);
@@ -170,7 +170,7 @@ struct JournalChecker {
 impl JournalChecker {
     fn read(scenario: &Scenario, folder: &Path, revision: Option<u32>) -> Result<Self, Failure> {
         let mut remaining = CompactMap::new();
-        for server in (0..scenario.sites().len()).map(ServerId::from) {
+        for server in (0..scenario.hosts().len()).map(ServerId::from) {
             remaining.insert(server, read_entries(scenario, folder, server)?.into_iter());
         }
         Ok(Self { remaining, steps_compared: 0, revision, first_mismatch: None })

@@ -8,7 +8,7 @@ use crate::node::station::Event;
 use crate::protocol::{HandoverSide, Input, Output};
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::TraceEvent;
-use crate::simulation::servers::site::Site;
+use crate::simulation::servers::host::Host;
 use crate::simulation::{Context, Core};
 
 impl Dispatcher {
@@ -46,7 +46,7 @@ impl Core<'_, '_> {
 
     /// Returns the server that stores all or part of job `id`.
     fn holding_server(&self, id: JobId) -> Option<ServerId> {
-        let stores_job = |site: &Site| site.station.disk.stored_size(id) > Bytes::ZERO;
+        let stores_job = |host: &Host| host.station.disk.stored_size(id) > Bytes::ZERO;
         let search_all = || self.servers.iter().position(stores_job).map(ServerId::from);
         let job = self.faxes.get(id);
         let mut candidates = job.receiver.into_iter().chain(job.holders.iter().copied());
@@ -68,9 +68,9 @@ impl Core<'_, '_> {
         excluded: ServerId,
     ) -> Option<ServerId> {
         let has_space = |server: ServerId| {
-            let site = &self.servers[server];
-            site.accepts_jobs()
-                && site.station.disk.fits(self.servers.space_needed(
+            let host = &self.servers[server];
+            host.accepts_jobs()
+                && host.station.disk.fits(self.servers.space_needed(
                     server,
                     self.faxes.get(id),
                     bytes,
@@ -156,9 +156,9 @@ impl Core<'_, '_> {
         let Some(call) = self.call_awaiting_confirmation(server, id) else { return };
         let bytes = self.faxes.page_size(self.context.scenario, &self.telephony[call]);
         let mut holder = self.holding_server(id).or(self.faxes.get(id).receiver).unwrap_or(server);
-        let site = &self.servers[holder];
-        if !(site.is_up() && site.station.disk.fits(bytes)) {
-            let total = site.station.disk.stored_size(id) + bytes;
+        let host = &self.servers[holder];
+        if !(host.is_up() && host.station.disk.fits(bytes)) {
+            let total = host.station.disk.stored_size(id) + bytes;
             let Some(to) = self.find_space_elsewhere(id, total, holder) else {
                 return self.report_if_page_held(server, id);
             };

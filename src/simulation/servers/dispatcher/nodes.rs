@@ -8,14 +8,14 @@ use crate::node::systems::DynNode;
 use crate::protocol::NodeState;
 use crate::simulation::Context;
 use crate::simulation::servers::Servers;
-use crate::simulation::servers::site::Site;
+use crate::simulation::servers::host::Host;
 use crate::simulation::telephony::dial_order::LineWaiters;
 
 impl Dispatcher {
     #[cold]
-    fn move_to(&mut self, sites: &mut [Site], to: ServerId) {
+    fn move_to(&mut self, hosts: &mut [Host], to: ServerId) {
         let from = std::mem::replace(&mut self.host, to);
-        if let Ok([from, to]) = sites.get_disjoint_mut([from.index(), to.index()]) {
+        if let Ok([from, to]) = hosts.get_disjoint_mut([from.index(), to.index()]) {
             to.station.swap_dispatcher(&mut from.station);
         }
     }
@@ -26,14 +26,14 @@ impl Servers<'_> {
     #[inline(always)]
     pub(crate) fn bring_node_to(&mut self, server: ServerId) {
         if let Some(dispatcher) = &mut self.dispatcher {
-            dispatcher.move_to(&mut self.sites, server);
+            dispatcher.move_to(&mut self.hosts, server);
         }
     }
 
-    /// Returns the site that holds the node of `server` and its queues of faxes for each
+    /// Returns the host that holds the node of `server` and its queues of faxes for each
     /// destination.
     #[inline]
-    pub(crate) fn controlling_site(&self, server: ServerId) -> &Site {
+    pub(crate) fn controlling_host(&self, server: ServerId) -> &Host {
         &self[self.dispatcher().map_or(server, |dispatcher| dispatcher.host)]
     }
 
@@ -41,7 +41,7 @@ impl Servers<'_> {
     pub(crate) fn line_waiters(&mut self, server: ServerId) -> &mut LineWaiters {
         match &mut self.dispatcher {
             Some(dispatcher) => &mut dispatcher.line_waiters,
-            None => &mut self.sites[server.index()].line_waiters,
+            None => &mut self.hosts[server.index()].line_waiters,
         }
     }
 

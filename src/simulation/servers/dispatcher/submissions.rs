@@ -15,7 +15,7 @@ use crate::simulation::faxes::jobs::Job;
 use crate::simulation::lans::sessions::Sessions;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::servers::Servers;
-use crate::simulation::servers::site::Site;
+use crate::simulation::servers::host::Host;
 
 /// Groups of waiting documents, each with its oldest document. The oldest of all comes first.
 type GroupsByAge = BinaryHeap<Reverse<(Submission, GroupId)>>;
@@ -30,8 +30,8 @@ impl Dispatcher {
         let bytes = job.raw_size(&scenario.documents);
         let preferred = &scenario.clients[job.submitted_for.index()].servers;
         let has_space = |&server: &ServerId| {
-            let site = &servers[server];
-            site.accepts_jobs() && site.station.disk.fits(bytes)
+            let host = &servers[server];
+            host.accepts_jobs() && host.station.disk.fits(bytes)
         };
         let may_fit = bytes <= self.bounds.max_free.get();
         if may_fit
@@ -94,8 +94,8 @@ impl Dispatcher {
             min_waiting_size = min_waiting_size.min(key.size);
             let should_move = if key.outage_count.is_some() {
                 // These documents wait at their first choice, so no search is needed.
-                let site = &run.servers[key.server];
-                key.size <= max_free && !(site.station.disk.fits(key.size) && site.accepts_jobs())
+                let host = &run.servers[key.server];
+                key.size <= max_free && !(host.station.disk.fits(key.size) && host.accepts_jobs())
             } else {
                 let oldest = run.faxes.get(self.queue.oldest(group).0);
                 self.submission_server(run, oldest) != key.server
@@ -139,7 +139,7 @@ impl Servers<'_> {
         session_id: transport::Direction,
         token: u32,
     ) {
-        let queue = &mut self.sites[server.index()].admission_queue;
+        let queue = &mut self.hosts[server.index()].admission_queue;
         if let Some(dispatcher) = &mut self.dispatcher
             && sessions.get(token).is_submission()
         {
@@ -155,7 +155,7 @@ impl Servers<'_> {
     #[inline]
     pub(crate) fn refresh_admission_queue(&mut self, server: ServerId) {
         if let Some(dispatcher) = &mut self.dispatcher {
-            dispatcher.queue.apply_moves(server, &mut self.sites[server.index()].admission_queue);
+            dispatcher.queue.apply_moves(server, &mut self.hosts[server.index()].admission_queue);
         }
     }
 }
@@ -183,13 +183,13 @@ impl Core<'_, '_> {
         let outage_count = if is_ordinary { self.outages.count_if_all_up() } else { None };
         let key = GroupKey { server, session_id, submitted_for, priority, size, outage_count };
         let sequence = self.lans.sessions_mut().next_sequence();
-        let Servers { dispatcher, sites, .. } = &mut self.servers;
+        let Servers { dispatcher, hosts, .. } = &mut self.servers;
         let dispatcher = dispatcher.as_mut().expect("the servers are an ideal pool");
         dispatcher.queue.push(
             key,
             (id, token),
             sequence,
-            &mut sites[server.index()].admission_queue,
+            &mut hosts[server.index()].admission_queue,
         );
     }
 
@@ -234,7 +234,7 @@ impl Core<'_, '_> {
     pub(crate) fn on_pool_space_freed(&mut self, server: ServerId) {
         self.redirect_pool_submissions();
         let needs_space =
-            |site: &Site| site.station.has_pending_page() || site.lifecycle.is_draining();
+            |host: &Host| host.station.has_pending_page() || host.lifecycle.is_draining();
         if self.servers.iter().any(needs_space) {
             self.context.enqueue_input(server, Input::Usable(Part::Disk));
         }

@@ -94,7 +94,7 @@ fn standby_works_only_while_it_has_taken_over_under_every_policy() {
         let mut dials = Dials::default();
         let results = run_with(&text, &[], &mut dials);
         let at_standby = || dials.0.iter().filter(|(_, dial)| dial.server.0 == 1);
-        assert!(at_standby().any(|(_, dial)| dial.flow == 0), "{policy}: the standby sends");
+        assert!(at_standby().any(|(_, dial)| dial.source == 0), "{policy}: the standby sends");
         // After the failback, it may finish the faxes that it has.
         let active = f64::from(start + switchover)..f64::from(end + 15);
         assert!(at_standby().all(|(minute, _)| active.contains(minute)), "{policy}");

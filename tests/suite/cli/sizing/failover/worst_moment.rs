@@ -89,10 +89,10 @@ impl Tally {
             }
             Promise::OnTime { direction, source, seconds } => {
                 let batch_due =
-                    site.sources[fax.flow as usize].batch_times.first().map_or(0, |&due| due);
+                    site.sources[fax.source as usize].batch_times.first().map_or(0, |&due| due);
                 let due = fax.arrived.as_secs_f64().max(batch_due as f64);
                 let is_covered = fax.direction == direction
-                    && source.is_none_or(|source| source == fax.flow as usize);
+                    && source.is_none_or(|source| source == fax.source as usize);
                 if is_covered && due <= end && arrived.unwrap_or(*ended).as_secs_f64() >= start {
                     self.add(
                         arrived.is_none_or(|time| time.as_secs_f64() > due + seconds as f64),

@@ -1,6 +1,6 @@
-//! A site: a fax server's station (its protocol node and resources), the models of its hardware,
+//! A host: a fax server's station (its protocol node and resources), the models of its hardware,
 //! and the simulator's bookkeeping for it. Under the `shared-queue` policy, the queue is also a
-//! site, without lines.
+//! host, without lines.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -29,7 +29,7 @@ use crate::simulation::telephony::line_assignment::LineReviews;
 
 /// The simulated state of one server, or of the shared queue.
 #[derive(Debug)]
-pub(crate) struct Site {
+pub(crate) struct Host {
     pub(crate) config: ServerConfig,
     pub(crate) lifecycle: Lifecycle,
     pub(crate) renderer: Renderer,
@@ -52,7 +52,7 @@ pub(crate) struct Site {
     pub(crate) admission_queue: AdmissionQueue,
     /// The IDs of the calls from peers whose current page is waiting for disk space here.
     pub(crate) calls_awaiting_space: Vec<u32>,
-    /// If this site is the shared queue, the servers waiting for space on its disk.
+    /// If this host is the shared queue, the servers waiting for space on its disk.
     pub(super) store_waiters: Vec<ServerId>,
     /// Documents lost in a disk failure that the node has not yet been told about.
     pub(crate) lost_documents: Vec<JobRef>,
@@ -70,8 +70,8 @@ pub(crate) struct Site {
     pub(crate) line_reviews: LineReviews,
 }
 
-impl Site {
-    /// Creates a site with an empty disk and all parts working.
+impl Host {
+    /// Creates a host with an empty disk and all parts working.
     pub(super) fn new(
         spec: &ServerSpec,
         config: ServerConfig,
@@ -147,7 +147,7 @@ impl Site {
     /// station's reservations.
     pub(crate) fn audit(&self) {
         self.station.disk.audit();
-        let reservations = &self.station.volatile.promises;
+        let reservations = &self.station.volatile.reservations;
         let reserved_lines = self.lines.reserved();
         assert_eq!(reservations.lines(), reserved_lines, "reserved lines match");
         for (requester, job, reservation) in reservations.all() {

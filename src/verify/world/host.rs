@@ -33,9 +33,9 @@ pub struct Diagnosis {
 }
 
 /// A server with its parts. Under the `shared-queue` policy, the central queue and its disk are
-/// also a `Site`.
+/// also a `Host`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Site {
+pub struct Host {
     /// The server's protocol node and resources, with the same code that the simulator runs. On its
     /// disk, a page takes one byte and a job's header (its metadata) takes none.
     pub(crate) station: Station,
@@ -82,7 +82,7 @@ pub(super) fn server_setup(id: ServerId, server_count: usize, dials: u32) -> Ser
     }
 }
 
-impl Site {
+impl Host {
     /// Creates a running server with a disk of the given `capacity`.
     pub(super) fn new(node: DynNode, mutant: Option<Mutant>, capacity: Bytes) -> Self {
         Self {
