@@ -192,6 +192,8 @@ mod models;
 
 pub mod record;
 
+mod ranking;
+
 mod migrate;
 
 mod node;

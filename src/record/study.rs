@@ -74,7 +74,7 @@ impl StudyPlan {
         if all_same { first.varied().map(|(path, _)| path).collect() } else { Vec::new() }
     }
 
-    pub(super) fn has_several_values(&self, key: &str) -> bool {
+    pub(crate) fn has_several_values(&self, key: &str) -> bool {
         let assignments = self.variations.iter().flat_map(Variation::varied);
         let mut values = assignments.filter(|(path, _)| *path == key).map(|(_, value)| value);
         let first = values.next();
@@ -142,7 +142,7 @@ pub(crate) struct SweepAxis {
 
 impl SweepAxis {
     /// Reads `texts` as numbers in one unit, in any order.
-    pub(super) fn parse(path: &str, texts: &[&str]) -> Option<Self> {
+    pub(crate) fn parse(path: &str, texts: &[&str]) -> Option<Self> {
         let mut values = Vec::new();
         let mut common_unit = None;
         for text in texts {

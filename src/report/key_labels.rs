@@ -1,8 +1,8 @@
 //! Words for the keys that a study varies, which its charts show in place of their paths.
 
 use crate::base::words::capitalise;
+use crate::ranking::RankedStudy;
 use crate::record::alternatives::{LOAD_KEY, Setting};
-use crate::record::ranking::RankedStudy;
 use crate::record::study::FILE_PREFIX;
 
 /// The keys of a part that read well before "of" and its name.

@@ -1,7 +1,7 @@
 //! Chooses the alternatives that the tables and charts of a large study show.
 
+use crate::ranking::{RankedStudy, Ranking};
 use crate::record::alternatives::{Alternative, Dimension};
-use crate::record::ranking::{RankedStudy, Ranking};
 
 /// The most conditions, and the most alternatives in each, that a chart shows.
 pub(super) const MAX_SHOWN: usize = 12;

@@ -11,10 +11,10 @@ use super::csv::{
 use super::csv::{outage_cells, outage_columns};
 use super::json::verdict_name;
 use super::metric_labels::metric_title;
+use crate::ranking::RankedStudy;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::metrics::{Better, unit_name};
 use crate::record::outage_means::{Censoring, OutageFigure};
-use crate::record::ranking::RankedStudy;
 use crate::record::run_details::FirstRun;
 use crate::record::study::{
     Difference, Finding, Interval, MeanEstimate, ReplicationValues, StudyPlan,

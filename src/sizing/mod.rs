@@ -5,7 +5,7 @@ pub(crate) mod capacity;
 pub(crate) mod cases;
 pub(crate) mod design;
 pub(crate) mod failover;
-pub(crate) mod failures;
+pub(crate) mod impacts;
 pub(crate) mod plan;
 pub(crate) mod report;
 pub(crate) mod results;

@@ -2,7 +2,7 @@
 //! neither threads nor saved runs can change it.
 
 use crate::analysis::experiment::design::Design;
-use crate::record::ranking::{RankedStudy, Standing};
+use crate::ranking::{RankedStudy, Standing};
 use crate::scenario::Scenario;
 use crate::scenario::fault_odds::CHECK_BUDGET;
 

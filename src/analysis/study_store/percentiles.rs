@@ -6,8 +6,8 @@ use crate::analysis::experiment::design::WorkUnit;
 use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, mean_from_moments};
 use crate::base::statistics::moments::Moments;
 use crate::base::statistics::percentile::PooledPercentile;
+use crate::ranking::RankedStudy;
 use crate::record::metrics::{percentile_family, weight_of};
-use crate::record::ranking::RankedStudy;
 use crate::record::run_details::{PERCENTILES, TimePercentiles};
 
 /// More alternatives get a single bar each.

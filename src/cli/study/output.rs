@@ -16,7 +16,7 @@ use crate::base::ordering::StableSort as _;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
 use crate::cli::output::folder;
-use crate::record::ranking::RankedStudy;
+use crate::ranking::RankedStudy;
 use crate::report::json;
 use crate::report::origin::Origin;
 use crate::report::page;

@@ -7,12 +7,12 @@ use super::{
 };
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::base::statistics::significance::Difference;
+use crate::ranking::{Aspect, Contrast, CriterionValue, Gap, Place, RankedStudy, Ranking};
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{Comparison, FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{self, Better};
 use crate::record::outage_means::{OutageFigure, OutageMeans};
-use crate::record::ranking::{Aspect, Contrast, CriterionValue, Gap, Place, RankedStudy, Ranking};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::report::comparison::partial_values_warning;
 

@@ -3,10 +3,10 @@
 use super::qualify;
 use crate::base::statistics::interval::MeanEstimate;
 use crate::base::words::format_thousands;
+use crate::ranking::{RankedStudy, Ranking};
 use crate::record::alternatives::Alternative;
 use crate::record::conclusion::FindingIndex;
 use crate::record::outage_means::{Censoring, OutageFigure, OutageMeans};
-use crate::record::ranking::{RankedStudy, Ranking};
 use crate::report::model::{Number, Table, Unit};
 use crate::report::shown::shown_in_order;
 

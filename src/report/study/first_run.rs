@@ -2,7 +2,7 @@
 
 use maud::{Html, html};
 
-use crate::record::ranking::RankedStudy;
+use crate::ranking::RankedStudy;
 use crate::record::run_details::FirstRun;
 use crate::record::window::Window;
 use crate::report::film::{self, FilmRun};

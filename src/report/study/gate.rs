@@ -4,8 +4,8 @@ use super::measures::Measure;
 use super::verdict::{advise_runs, answer};
 use crate::base::ordering::StableSort as _;
 use crate::base::words::{join_with_and, pluralise};
+use crate::ranking::{Aspect, Judgement, RankedStudy, Ranking, Standing};
 use crate::record::metrics::DELIVERED_SHARE;
-use crate::record::ranking::{Aspect, Judgement, RankedStudy, Ranking, Standing};
 use crate::report::model::{Cell, Report, Table, Tone, Unit};
 
 /// The most rows of a table, and the most judgements that a message lists.

@@ -4,10 +4,10 @@
 use super::measures::{Measure, distinct};
 use super::verdict::Contests;
 use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
+use crate::ranking::RankedStudy;
+use crate::ranking::sweep_ranges::{Attainment, SweepRanges};
 use crate::record::alternatives::{Alternative, LOAD_KEY};
 use crate::record::outage_means::OutageFigure;
-use crate::record::ranking::RankedStudy;
-use crate::record::sweep_ranges::{Attainment, SweepRanges};
 use crate::report::model::{Cell, INDENT, MISS_MARK, Table, Tone};
 use crate::report::outage::comparison;
 

@@ -2,12 +2,10 @@
 
 use crate::base::statistics::interval::MeanEstimate;
 use crate::base::statistics::significance::{Difference, PairedVerdict};
+use crate::ranking::{Aspect, Contrast, RankedStudy, Ranking, Standing, StudyCriterion, Win};
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::DEFAULT_BALANCE;
 use crate::record::metrics::{self, Better, DELIVERED_SHARE};
-use crate::record::ranking::{
-    Aspect, Contrast, RankedStudy, Ranking, Standing, StudyCriterion, Win,
-};
 use crate::report::metric_labels::{metric_title, short_title};
 use crate::report::model::{Cell, MISS_MARK, Number, Table, Tone, Unit};
 use crate::report::outage::qualify;

@@ -25,9 +25,9 @@ use self::grid::Grid;
 use self::warnings::StudyWarning;
 use super::format;
 use super::model::{Number, Report, Table};
+use crate::ranking::RankedStudy;
+use crate::ranking::sweep_ranges::SweepRanges;
 use crate::record::file_changes::FileChanges;
-use crate::record::ranking::RankedStudy;
-use crate::record::sweep_ranges::SweepRanges;
 
 /// A study, with what its report says besides the results.
 #[derive(Clone)]

@@ -1,10 +1,10 @@
 //! Names the alternatives, conditions and curves of a study.
 
 use crate::base::words::join_with_and;
+use crate::ranking::RankedStudy;
+use crate::ranking::sweep_ranges::{Curve, Panel, SweepRanges};
 use crate::record::alternatives::{Alternative, Dimension, Group, Setting};
-use crate::record::ranking::RankedStudy;
 use crate::record::study::FILE_PREFIX;
-use crate::record::sweep_ranges::{Curve, Panel, SweepRanges};
 use crate::report::metric_labels::DisplayUnit;
 
 impl RankedStudy<'_> {

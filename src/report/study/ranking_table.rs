@@ -2,10 +2,10 @@
 
 use super::measures::{Measure, deciding_win, distinct};
 use crate::base::statistics::significance::Difference;
+use crate::ranking::{RankedStudy, Ranking};
 use crate::record::alternatives::Alternative;
 use crate::record::metrics::Better;
 use crate::record::outage_means::OutageFigure;
-use crate::record::ranking::{RankedStudy, Ranking};
 use crate::report::model::{Cell, INDENT, MISS_MARK, Table, Tone};
 use crate::report::outage::comparison::{self, OutageComparison};
 

@@ -2,8 +2,8 @@
 
 use super::measures::{Measure, distinct};
 use super::verdict::Contests;
+use crate::ranking::sweep_ranges::SweepRanges;
 use crate::record::alternatives::Dimension;
-use crate::record::sweep_ranges::SweepRanges;
 use crate::report::figure::study::{Plot, StudyCharts};
 use crate::report::model::Width;
 

@@ -5,10 +5,10 @@ use super::names::name_or_count;
 use crate::base::ordering::CompactMap;
 use crate::base::statistics::significance::PairedVerdict;
 use crate::base::words::{by_count, capitalise};
+use crate::ranking::sweep_ranges::SweepRanges;
+use crate::ranking::{Contrast, RankedStudy, Ranking, Shortfall};
 use crate::record::alternatives::{Alternative, Dimension, LOAD_KEY, Setting};
 use crate::record::metrics::{self, Better, Subject};
-use crate::record::ranking::{Contrast, RankedStudy, Ranking, Shortfall};
-use crate::record::sweep_ranges::SweepRanges;
 use crate::report::model::{Number, Report, Unit};
 
 /// Returns a report that has only the verdict and its next step.

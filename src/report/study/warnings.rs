@@ -3,8 +3,8 @@
 use std::fmt;
 
 use crate::base::ordering::CompactSet;
+use crate::ranking::RankedStudy;
 use crate::record::file_changes::{Condition, FileChanges};
-use crate::record::ranking::RankedStudy;
 use crate::record::study_context::Collapse;
 use crate::report::file_changes::describe_conditions;
 use crate::report::format::{self, shell_quote};

@@ -17,7 +17,7 @@ use crate::simulation::{ServiceModel, is_service_down};
 use crate::sizing::capacity::PlanJudge;
 use crate::sizing::capacity::candidates::CandidateError;
 use crate::sizing::capacity::resource::SizedResource;
-use crate::sizing::failures::selection::Failure;
+use crate::sizing::impacts::selection::Failure;
 use crate::sizing::results::capacity::{Assessment, TargetResult};
 use crate::sizing::results::plan::{Bottleneck, BottleneckChange, Condition, Limit};
 

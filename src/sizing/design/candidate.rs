@@ -9,7 +9,7 @@ use crate::base::ids::Part;
 use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::scenario::traffic_load::call_times::CallSource;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
-use crate::sizing::failures::selection::{self, Failure};
+use crate::sizing::impacts::selection::{self, Failure};
 use crate::sizing::results::proposal::{ChangeKind, Item, PriceList};
 
 /// The user's site, without faults.

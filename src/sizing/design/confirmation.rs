@@ -11,8 +11,8 @@ use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::scenario::content_hash::hash_of;
 use crate::sizing::cases::WorkPeaks;
 use crate::sizing::cases::evaluation::worst_time::PILOT_RUNS;
-use crate::sizing::failures::design::{FailoverDesign, FailureQuery};
-use crate::sizing::failures::{Analysis, DEFAULT_REPLICATIONS, KeyedCase, RunValues};
+use crate::sizing::impacts::design::{FailoverDesign, FailureQuery};
+use crate::sizing::impacts::{Analysis, DEFAULT_REPLICATIONS, KeyedCase, RunValues};
 use crate::sizing::results::failover::{Impact, PolicyFindings};
 
 pub(super) struct Confirmer<'a> {

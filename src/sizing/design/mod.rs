@@ -67,7 +67,7 @@ use crate::scenario::{CrashRecovery, DesignOptions, ScenarioError};
 use crate::sizing::capacity::missing_targets;
 use crate::sizing::cases::CaseError;
 use crate::sizing::cases::evaluation::FaxBudget;
-use crate::sizing::failures::design::{FailoverDesign, FailureQuery};
+use crate::sizing::impacts::design::{FailoverDesign, FailureQuery};
 use crate::sizing::results::design::Design;
 use crate::sizing::results::failover::PolicyFindings;
 use crate::sizing::results::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};

@@ -8,7 +8,7 @@ use super::{new_parts, reservations};
 use crate::base::ids::Part;
 use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::scenario::{LoadedScenario, Scenario};
-use crate::sizing::failures::selection::Failure;
+use crate::sizing::impacts::selection::Failure;
 use crate::sizing::results::proposal::{Delay, Item};
 
 pub(super) const HARDENED: Action = Action::Policy("hardened");

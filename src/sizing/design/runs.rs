@@ -7,7 +7,7 @@ use crate::analysis::experiment::run_source::{KeyedRun, Measured, RunSource, Sho
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 use crate::sizing::cases::evaluation::FaxBudget;
-use crate::sizing::failures::RunValues;
+use crate::sizing::impacts::RunValues;
 
 /// Makes a replication of a scenario.
 type Simulate<'r> =

@@ -16,8 +16,8 @@ use crate::sizing::cases::criteria::Criteria;
 use crate::sizing::cases::evaluation::worst_time::{PILOT_RUNS, Pilot};
 use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
 use crate::sizing::cases::excerpts::ExcerptPlan;
-use crate::sizing::failures::design::FailoverDesign;
-use crate::sizing::failures::measurement::Measurement;
+use crate::sizing::impacts::design::FailoverDesign;
+use crate::sizing::impacts::measurement::Measurement;
 use crate::sizing::results::capacity::TargetResult;
 
 /// Confirmation never gets as far as these seeds.

@@ -4,7 +4,7 @@ use super::{SearchError, SearchRun};
 use crate::analysis::experiment::run_source::{KeyedRun as _, Measured, RunSource};
 use crate::record::window::WindowedMetric;
 use crate::sizing::capacity::tests::erlang::ErlangRuns;
-use crate::sizing::failures::RunValues;
+use crate::sizing::impacts::RunValues;
 
 /// What the runs of a case measure, for a source that does not simulate them.
 #[derive(Default)]

@@ -11,7 +11,7 @@ use crate::simulation;
 use crate::sizing::cases::add_voice_targets;
 use crate::sizing::cases::criteria::{Criteria, Period, Targets};
 use crate::sizing::cases::evaluation::Evaluator;
-use crate::sizing::failures::RunValues;
+use crate::sizing::impacts::RunValues;
 use crate::sizing::results::capacity::TargetResult;
 
 /// No run that judges a target gets as far as these seeds.

@@ -15,7 +15,7 @@ use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
-use crate::sizing::failures::year;
+use crate::sizing::impacts::year;
 use crate::sizing::report::json::failover;
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::FailoverFindings;

@@ -9,7 +9,7 @@ use crate::record::conclusion::IDEAL_POLICY;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{LoadedScenario, ScenarioFile};
 use crate::sizing::cases::Requirements;
-use crate::sizing::failures::{DEFAULT_REPLICATIONS, FailureQuery};
+use crate::sizing::impacts::{DEFAULT_REPLICATIONS, FailureQuery};
 
 /// The options of `faxsim failover`. The default fails every part for an hour, at its worst time.
 #[derive(Clone, Debug, Default)]

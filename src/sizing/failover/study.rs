@@ -12,7 +12,7 @@ use crate::analysis::{Analysis, check_least_replications};
 use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::scenario::alignment::TrafficAlignment;
 use crate::scenario::content_hash::hash_of;
-use crate::sizing::failures::{
+use crate::sizing::impacts::{
     FailoverDesign, FailureQuery, KeyedCase, KeyedCaseRun, RunValues, analyse, failure_classes,
     failure_runs, pilot_runs, settle_classes,
 };

@@ -13,7 +13,7 @@ use crate::sizing::capacity::tests::erlang::{
     ErlangRuns, blocking_target, erlang_b, limit_that_needs, lines_for, loss_site,
 };
 use crate::sizing::design::propose;
-use crate::sizing::failures::{FailoverDesign, analyse};
+use crate::sizing::impacts::{FailoverDesign, analyse};
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding, Impact};
 use crate::sizing::results::proposal::Proposal;
 use crate::tests::size::quick_or_full;

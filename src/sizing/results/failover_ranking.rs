@@ -1,10 +1,10 @@
-//! Orders the alternatives of a failure analysis by [the rule of `compare`](crate::record::ranking::rule). Each is
+//! Orders the alternatives of a failure analysis by [the rule of `compare`](crate::ranking::rule). Each is
 //! judged by its own failures, so that no value depends on the parts of another.
 
 use super::failover::{Impact, PolicyFindings};
 use super::failure_changes::{FailoverAlternative, Respect, redefined_respects};
-use crate::record::ranking::rule::{self, Contest, Criterion, Pair, Placing, Threshold};
-use crate::record::ranking::series::StudentBounds;
+use crate::ranking::rule::{self, Contest, Criterion, Pair, Placing, Threshold};
+use crate::ranking::series::StudentBounds;
 use crate::record::sizing::TargetVerdict;
 
 /// The failures that miss a target, and then the most undelivered, lost, duplicated and late faxes.

@@ -5,7 +5,7 @@
 It reads the journals of a study of the default metrics, whose alternatives are either policies or
 files, and prints one JSON object. Every value is turned into a harm, so that less is better: 99 %
 answered becomes 0.01. docs/studies.md and the module comments
-in src/record/ranking describe the rule.
+in src/ranking describe the rule.
 """
 
 import json

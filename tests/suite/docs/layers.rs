@@ -20,7 +20,7 @@ const FEATURES: [&str; 2] = ["sizing", "fitting"];
 const FACADE: &str = "src/analysis/mod.rs";
 
 /// The one dependency that points upwards: a failure is analysed together with its remedies.
-const CYCLE: (&str, &str) = ("sizing::failures", "sizing::design");
+const CYCLE: (&str, &str) = ("sizing::impacts", "sizing::design");
 
 /// The modules that search or simulate, and get their runs from their callers.
 const WITHOUT_IO: [&str; 7] = [
@@ -28,7 +28,7 @@ const WITHOUT_IO: [&str; 7] = [
     "analysis::experiment",
     "sizing::cases",
     "sizing::capacity",
-    "sizing::failures",
+    "sizing::impacts",
     "sizing::design",
     "sizing::what_if",
 ];
@@ -90,21 +90,26 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("protocol", &[]),
     ("models", &[]),
     ("record", &["protocol", "models"]),
+    ("ranking", &["record"]),
     ("migrate", &["protocol", "record"]),
     ("node", &["protocol", "models"]),
     ("scenario", &["protocol", "models", "record", "node"]),
     ("simulation", &["protocol", "models", "record", "node", "scenario"]),
     ("verify", &["protocol", "record", "node", "scenario", "simulation"]),
     // A report never simulates.
-    ("report", &["protocol", "record", "scenario"]),
+    ("report", &["protocol", "record", "ranking", "scenario"]),
     ("trace", &["protocol", "record", "node", "scenario", "simulation", "verify", "report"]),
     ("analysis::experiment", &["protocol", "record", "scenario", "simulation"]),
-    ("analysis::study_store", &["record", "node", "scenario", "report", "analysis::experiment"]),
+    (
+        "analysis::study_store",
+        &["record", "ranking", "node", "scenario", "report", "analysis::experiment"],
+    ),
     (
         "analysis",
         &[
             "protocol",
             "record",
+            "ranking",
             "node",
             "scenario",
             "simulation",
@@ -129,7 +134,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "analysis",
         ],
     ),
-    ("sizing::results", &["record", "scenario"]),
+    ("sizing::results", &["record", "ranking", "scenario"]),
     (
         "sizing::cases",
         &["record", "scenario", "simulation", "analysis::experiment", "sizing::results"],
@@ -146,7 +151,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     (
-        "sizing::failures",
+        "sizing::impacts",
         &[
             "record",
             "scenario",
@@ -167,7 +172,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "sizing::results",
             "sizing::cases",
             "sizing::capacity",
-            "sizing::failures",
+            "sizing::impacts",
         ],
     ),
     ("sizing::report", &["record", "scenario", "report", "sizing::results"]),
@@ -217,7 +222,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "sizing::results",
             "sizing::cases",
             "sizing::capacity",
-            "sizing::failures",
+            "sizing::impacts",
             "sizing::design",
             "sizing::report",
             "sizing::plan",
@@ -243,6 +248,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "models",
             "node",
             "record",
+            "ranking",
             "scenario",
             "simulation",
             "analysis::experiment",

@@ -6,8 +6,8 @@ use crate::analysis::experiment::run_source::Measured;
 use crate::analysis::files::ComparedFile;
 use crate::analysis::study_store::study_runs::StudyRuns;
 use crate::analysis::{Analysis, CompareRequest};
+use crate::ranking::RankedStudy;
 use crate::record::metrics::without_weight;
-use crate::record::ranking::RankedStudy;
 use crate::record::run_row::RunRow;
 use crate::scenario::{Overrides, parse};
 

@@ -9,7 +9,7 @@ use super::made_up::MadeUpResults;
 use crate::analysis::study_store::StoreError;
 use crate::analysis::study_store::results::{ReportContext, stage_report};
 use crate::analysis::study_store::staged_files::{EarlierFiles, StagedFiles};
-use crate::record::ranking::Standing;
+use crate::ranking::Standing;
 use crate::report::figure::Size;
 use crate::report::origin::Origin;
 use crate::report::page::FILE;

@@ -11,7 +11,7 @@ use crate::analysis::study_store::outputs::Outputs;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::scenario_notes;
 use crate::cli::study::output;
-use crate::record::ranking::{RankedStudy, Standing};
+use crate::ranking::{RankedStudy, Standing};
 use crate::report::format;
 use crate::report::model::Report;
 use crate::report::study::gate;

@@ -6,8 +6,8 @@ use clap::Args;
 
 use crate::base::units::{Bytes, Span};
 use crate::cli::exit::{Failure, usage};
+use crate::ranking::RankedStudy;
 use crate::record::alternatives::split_number;
-use crate::record::ranking::RankedStudy;
 use crate::report::figure::study::custom::AxisChoice;
 use crate::report::model::Unit;
 use crate::scenario::{canonical_metric_name, position_of_path, quoted_list};

@@ -18,7 +18,7 @@ use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::figure_format::FigureFormat;
 use crate::cli::study::figure_options::{DEFAULT_FONT_SIZE, parse_length, parse_size};
-use crate::record::ranking::RankedStudy;
+use crate::ranking::RankedStudy;
 use crate::record::run_details::RunDetails;
 use crate::report::figure::Size;
 use crate::report::figure::study::custom::{CustomFigure, DrawnFigure};

@@ -3,8 +3,8 @@
 use super::sweep::SweepCharts;
 use super::{StudyCharts, row_values};
 use crate::base::ordering::StableSort as _;
+use crate::ranking::sweep_ranges::SweepRanges;
 use crate::record::alternatives::{Alternative, Dimension};
-use crate::record::sweep_ranges::SweepRanges;
 use crate::report::chart::axis::{AxisLimits, ValueAxis};
 use crate::report::figure::curve_plot::{CurvePanel, CurvePlot, XAxis};
 use crate::report::figure::grid::{ColumnHeading, Grid};

@@ -13,14 +13,14 @@ use crate::base::ordering::StableSort as _;
 use crate::base::statistics::interval::Interval;
 use crate::base::statistics::significance::PairedVerdict;
 use crate::base::words::capitalise;
+use crate::ranking::sweep_ranges::SweepRanges;
+use crate::ranking::{RankedStudy, Ranking};
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::FindingIndex;
 use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricSpec};
 use crate::record::metrics::{Statistic, Subject};
-use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::run_details::RunDetails;
 use crate::record::study::StudyMetric;
-use crate::record::sweep_ranges::SweepRanges;
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::policy_styles::{self, variant_of};
 use crate::report::file_names::{

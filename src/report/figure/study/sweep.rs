@@ -1,9 +1,9 @@
 //! The charts of a sweep: a metric's means against the varied key, and the ranges of its verdict.
 
 use super::{MAX_SHOWN, Plot, StudyCharts, plotted, with_bounds};
+use crate::ranking::sweep_ranges::{Attainment, Curve, Lead, Panel, SweepRanges};
+use crate::ranking::{Aspect, StudyCriterion};
 use crate::record::alternatives::{Alternative, Dimension, Setting};
-use crate::record::ranking::{Aspect, StudyCriterion};
-use crate::record::sweep_ranges::{Attainment, Curve, Lead, Panel, SweepRanges};
 use crate::report::chart::axis::{AxisLimits, ValueAxis};
 use crate::report::chart::policy_styles::variant_of;
 use crate::report::figure::curve_frame::Series;

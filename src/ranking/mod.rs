@@ -10,6 +10,7 @@ mod group;
 mod properties;
 pub(crate) mod rule;
 pub(crate) mod series;
+pub(crate) mod sweep_ranges;
 
 use std::collections::BTreeMap;
 
@@ -20,12 +21,14 @@ pub(crate) use self::differences::{Gap, Shortfall};
 pub(crate) use self::gate::{Judgement, Standing};
 use self::group::ReadRuns;
 pub(crate) use self::group::{CriterionValue, Place, Ranking, Win};
-use super::alternatives::{self, Alternative, Dimension, Focus, Group, Grouping, Setting, Sweep};
-use super::conclusion::{Conclusion, FindingIndex, FindingsTable};
-use super::metrics::{Better, DELIVERED_SHARE};
-use super::study_context::StudyContext;
-use super::tuning::Tuning;
 use crate::base::ordering::CompactSet;
+use crate::record::alternatives::{
+    self, Alternative, Dimension, Focus, Group, Grouping, Setting, Sweep,
+};
+use crate::record::conclusion::{Conclusion, FindingIndex, FindingsTable};
+use crate::record::metrics::{Better, DELIVERED_SHARE};
+use crate::record::study_context::StudyContext;
+use crate::record::tuning::Tuning;
 
 /// The rankings of the alternatives that differ in one dimension.
 #[derive(Clone, Debug)]
@@ -66,7 +69,7 @@ pub(crate) struct RankedStudy<'a> {
     /// The policy under which variations are shown.
     pub(crate) main_policy: usize,
     /// The file's policy, if the user asks about variations and the other policies are only defaults.
-    pub(super) only_policy: Option<usize>,
+    only_policy: Option<usize>,
     pub(crate) context: StudyContext,
     of_policies: RankedDimension,
     of_variations: RankedDimension,

@@ -2,9 +2,9 @@
 //!
 //! A *curve* is one alternative at all values. A *panel* holds the curves that are compared with each other.
 
-use super::alternatives::{Alternative, Dimension, Setting, Sweep};
-use super::ranking::{CriterionValue, RankedStudy, Ranking, StudyCriterion};
+use super::{CriterionValue, RankedStudy, Ranking, StudyCriterion};
 use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::record::alternatives::{Alternative, Dimension, Setting, Sweep};
 
 /// Whether one or several targets are met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
