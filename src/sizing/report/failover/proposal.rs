@@ -38,6 +38,7 @@ pub(super) fn add_to(report: &mut Report, findings: &FailoverFindings, decision:
     sentences.extend(policy_note(proposal));
     sentences.extend(conditions.into_iter().map(str::to_owned));
     sentences.extend(describe_existing_carriers(proposal));
+    sentences.retain(|sentence| !report.warnings.contains(sentence));
     if !sentences.is_empty() {
         report.answer.push(sentences.join(" ").into());
     }
