@@ -7,6 +7,7 @@ use super::actions::{self, Action};
 use super::remedies::{HARDENED, Remedy, RemedyList, purchases};
 use crate::analysis::experiment::causes::{CAPACITIES, EXPLAINED, needed_together};
 use crate::base::ids::{Part, TrunkId};
+use crate::base::ordering::StableSort as _;
 use crate::record::causes::Cause;
 use crate::record::metrics;
 use crate::record::metrics::Subject;
@@ -68,15 +69,16 @@ pub(crate) fn find_bottlenecks<E: From<CandidateError>>(
     }
     let mut suspects = settings(&site, &down);
     suspects.extend(shortages(&site));
-    let reliefs: Vec<_> = suspects.iter().map(|suspect| suspect.relief.clone()).collect();
     let needed =
-        needed_together(&reliefs, EXPLAINED, &mut |reliefs| reruns.gain_of(reliefs).map(Some))?;
+        reruns.needed_reliefs(suspects.iter().map(|suspect| suspect.relief.clone()).collect())?;
     if needed.is_empty() {
         return Ok(Vec::from_iter(reruns.remaining_cause(&site, &down, result)?));
     }
     suspects.retain(|suspect| {
         needed.contains(&suspect.relief) && Some(suspect.bottleneck.limit) != sized_limit
     });
+    suspects
+        .stable_sort_by_key(|suspect| needed.iter().position(|relief| *relief == suspect.relief));
     Ok(suspects.into_iter().map(|suspect| suspect.bottleneck).collect())
 }
 
@@ -202,6 +204,11 @@ fn change_of(
     Some(BottleneckChange { description, set, is_permitted })
 }
 
+/// Returns the fraction of the distance to a cure that lies between the slacks `before` and `after`.
+fn cured_fraction(before: f64, after: f64) -> f64 {
+    (after.min(CURED_SLACK) - before) / (CURED_SLACK - before)
+}
+
 /// Measures one target of a design at its worst time, after changes to the site.
 struct Reruns<'a, 'c, 'r, E> {
     judge: &'a mut PlanJudge<'c, 'r, E>,
@@ -224,14 +231,33 @@ impl<E: From<CandidateError>> Reruns<'_, '_, '_, E> {
 
     /// Returns the fraction of the distance to a cure that the options `set` and a further `change` remove.
     fn gain(&mut self, set: &[String], change: &dyn Fn(&mut Scenario)) -> Result<f64, E> {
-        let after = self.slack(set, change)?.min(CURED_SLACK);
-        Ok((after - self.before) / (CURED_SLACK - self.before))
+        Ok(cured_fraction(self.before, self.slack(set, change)?))
     }
 
-    fn gain_of(&mut self, reliefs: &[Relief]) -> Result<f64, E> {
+    /// Returns the `suspects` that explain the miss, the main ones first. A gross shortage hides a smaller one, so the
+    /// search goes on for as long as the target stays missed.
+    fn needed_reliefs(&mut self, mut suspects: Vec<Relief>) -> Result<Vec<Relief>, E> {
+        let mut needed = Vec::new();
+        let mut before = self.before;
+        while !suspects.is_empty() && (needed.is_empty() || before < 0.0) {
+            let further = needed_together(&suspects, EXPLAINED, &mut |reliefs| {
+                let after = self.slack_with(&[&needed[..], reliefs].concat())?;
+                Ok::<_, E>(Some(cured_fraction(before, after)))
+            })?;
+            if further.is_empty() {
+                break;
+            }
+            suspects.retain(|suspect| !further.contains(suspect));
+            needed.extend(further);
+            before = self.slack_with(&needed)?;
+        }
+        Ok(needed)
+    }
+
+    fn slack_with(&mut self, reliefs: &[Relief]) -> Result<f64, E> {
         let settings = reliefs.iter().filter(|relief| relief.kind == ReliefKind::Setting);
         let set: Vec<_> = settings.flat_map(|relief| relief.names.clone()).collect();
-        self.gain(&set, &|scenario| reliefs.iter().for_each(|relief| relief.apply_to(scenario)))
+        self.slack(&set, &|scenario| reliefs.iter().for_each(|relief| relief.apply_to(scenario)))
     }
 
     /// Returns the cause of a miss that neither settings nor capacity explain: the outage in which these parts are
