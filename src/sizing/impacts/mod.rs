@@ -44,6 +44,8 @@ use crate::sizing::results::failover::{
 pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;
 /// The usual runs after which the verdict on a remedy stays inconclusive. Remedies are ranked by their harm.
 const REMEDY_RUNS: u32 = 50;
+/// The progress message for the runs after the first.
+const FURTHER_RUNS: &str = "inconclusive targets";
 
 /// Executes and keeps runs, each given as a case and a replication number. The analysis reads them
 /// case by case, so that its memory does not grow with their number.
@@ -136,6 +138,7 @@ pub(crate) fn settle_classes<E>(
     let mut analysis = Analysis::new(design, replications, source);
     let runs = analysis.first_runs(&owned)?;
     analysis.execute("failures", &runs)?;
+    analysis.decide_together(&owned)?;
     for [cases, baseline] in owned {
         analysis.worst_impact(cases, (cases != baseline).then_some(baseline))?;
     }
@@ -151,8 +154,10 @@ pub(crate) fn analyse<E>(
 ) -> Result<FailoverFindings, E> {
     let count = replications.unwrap_or(DEFAULT_REPLICATIONS);
     let mut analysis = Analysis::new(design, replications, source);
-    let runs = analysis.first_runs(&failure_cases(design))?;
+    let failures = failure_cases(design);
+    let runs = analysis.first_runs(&failures)?;
     analysis.execute("failures", &runs)?;
+    analysis.decide_together(&failures)?;
     let scenario = design.baseline();
     let mut findings = FailoverFindings {
         outages: design.measurements.iter().map(|it| it.outage).collect(),
@@ -285,10 +290,9 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         replications: impl Iterator<Item = u32>,
         columns: Range<usize>,
     ) -> Result<Vec<Measured<RunValues>>, E> {
-        const PURPOSE: &str = "inconclusive targets";
         let runs: Vec<_> = replications.map(|replication| (case, replication)).collect();
-        self.execute(PURPOSE, &runs)?;
-        let rows = self.source.fetch(PURPOSE, &runs)?;
+        self.execute(FURTHER_RUNS, &runs)?;
+        let rows = self.source.fetch(FURTHER_RUNS, &runs)?;
         if rows.iter().any(|row| row.is_exact) {
             self.exact_cases.insert(case);
         }
@@ -310,7 +314,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         let runs = self.runs_of(case)?;
         let baseline = baseline.map(|it| self.runs_of(it)).transpose()?;
         let scenario = self.design.scenario(case).expect("only valid cases are run");
-        let targets = self.judge_case(case, &scenario, Some(known))?;
+        let targets = self.judge_case(case, known)?;
         let mut impact =
             self.design.measurement(case).summarise(&runs, baseline.as_deref(), targets);
         if impact.service_stop > 0.0 && !impact.stops_service() {
@@ -324,6 +328,61 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         Ok(impact)
     }
 
+    /// Returns the worst results in the first runs of `cases`, at the times that are always judged. A miss that is plain
+    /// at one time would take many runs to prove at a quiet one.
+    fn first_results(
+        &mut self,
+        cases: &Cases,
+        choice: &TimeChoice,
+    ) -> Result<Vec<TargetResult>, E> {
+        let mut results = Vec::new();
+        if self.design.has_pilots {
+            for &time in &choice.first {
+                let mut evaluator = self.start_judging(cases[time])?;
+                evaluator.update_verdicts();
+                keep_worse_results(&mut results, evaluator.target_results(&|_| None));
+            }
+        }
+        Ok(results)
+    }
+
+    /// Makes the further runs that [`Self::worst_impact`] will need at the first time of each of `failures`. The next runs
+    /// of all undecided cases form one batch, which keeps many cores busy.
+    fn decide_together(&mut self, failures: &[[&Cases; 2]]) -> Result<(), E> {
+        let design = self.design;
+        let mut open = Vec::new();
+        for &[cases, baseline] in failures {
+            let choice = self.choose_times([cases, baseline])?;
+            let Some(time) = choice.next(&[], &[]) else { continue };
+            let mut evaluator = self.start_judging(cases[time])?;
+            evaluator.accept_misses(&self.first_results(cases, &choice)?);
+            evaluator.update_verdicts();
+            if !evaluator.missing_runs(self.replications + 1).is_empty() {
+                open.push((cases[time], evaluator));
+            }
+        }
+        let first_runs = self.replications;
+        for count in Judge::new(self.limit, 1).checkpoints().filter(|&count| count > first_runs) {
+            open.retain(|(_, evaluator)| !evaluator.missing_runs(count).is_empty());
+            if open.len() < 2 {
+                break;
+            }
+            let mut batch = Vec::new();
+            for (case, evaluator) in &open {
+                let missing = evaluator.missing_runs(count);
+                batch.extend(
+                    missing.iter().map(|run| (design.further_runs_of(*case), run.replication)),
+                );
+            }
+            self.execute(FURTHER_RUNS, &batch)?;
+            for (case, evaluator) in &mut open {
+                let mut source = |_: &str, runs: &[CaseRun]| self.probes_of(*case, runs);
+                evaluator.decide_within(count, (&mut source, ""))?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the case with the worst of the outage times, and its impact. Each target has its
     /// worst result at any of the times that are judged.
     pub(crate) fn worst_impact(
@@ -335,13 +394,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         let mut impacts = Vec::new();
         let mut times = Vec::new();
         let mut results = Vec::new();
-        // A miss that is plain at one time would take many runs to prove at a quiet one.
         let design = self.design;
-        let mut known = Vec::new();
-        for &time in choice.first.iter().filter(|_| design.has_pilots) {
-            let scenario = design.scenario(cases[time]).expect("only valid cases are run");
-            keep_worse_results(&mut known, self.judge_case(cases[time], &scenario, None)?);
-        }
+        let mut known = self.first_results(cases, &choice)?;
         while let Some(time) = choice.next(&times, &results) {
             let unfailed = baseline.map(|baseline| baseline[time]);
             let impact = self.impact_of_case(cases[time], unfailed, &known)?;
@@ -427,37 +481,41 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         Ok(PolicyFindings { policy: cases.policy, baseline, failures })
     }
 
-    /// Returns the result of each target in `case`. Given the results at `other_times`, those that are not
-    /// missed there get as many further runs as they need.
+    /// Returns the values of the targets' probes in some `runs` of `case`.
+    fn probes_of(&mut self, case: usize, runs: &[CaseRun]) -> Result<Vec<Measured<RunValues>>, E> {
+        let first_column = self.design.columns(case).start;
+        let probes = first_column..first_column + self.design.criteria(case).probes.len();
+        let is_further = runs[0].replication > self.replications;
+        let number = if is_further { self.design.further_runs_of(case) } else { case };
+        self.fetch(number, runs.iter().map(|run| run.replication), probes)
+    }
+
+    /// Returns the evaluator of `case`, with its first runs.
+    fn start_judging(&mut self, case: usize) -> Result<Evaluator<'a, RunValues>, E> {
+        let design = self.design;
+        let criteria = design.criteria(case);
+        let count = self.replications;
+        let mut evaluator =
+            Evaluator::new(criteria, 1, Judge::new(self.limit, criteria.checks.len()));
+        evaluator
+            .skip_inapplicable_checks(0, &design.scenario(case).expect("only valid cases are run"));
+        evaluator.settle_each_target();
+        let mut source = |_: &str, runs: &[CaseRun]| self.probes_of(case, runs);
+        evaluator.extend(count, (&mut source, ""))?;
+        Ok(evaluator)
+    }
+
+    /// Returns the result of each target in `case`. Those that are not missed at `other_times` get as many further runs
+    /// as they need.
     fn judge_case(
         &mut self,
         case: usize,
-        scenario: &Scenario,
-        other_times: Option<&[TargetResult]>,
+        other_times: &[TargetResult],
     ) -> Result<Vec<TargetResult>, E> {
-        let criteria = self.design.criteria(case);
-        let first_column = self.design.columns(case).start;
-        let count = self.replications;
-        let judge = Judge::new(self.limit, criteria.checks.len());
-        let mut source = |_: &str, runs: &[CaseRun]| {
-            let probes = first_column..first_column + criteria.probes.len();
-            let is_further = runs[0].replication > count;
-            self.fetch(
-                if is_further { self.design.further_runs_of(case) } else { case },
-                runs.iter().map(|run| run.replication),
-                probes,
-            )
-        };
-        let mut evaluator = Evaluator::new(criteria, 1, judge);
-        evaluator.skip_inapplicable_checks(0, scenario);
-        evaluator.settle_each_target();
-        evaluator.extend(count, (&mut source, ""))?;
-        if let Some(results) = other_times {
-            evaluator.accept_misses(results);
-            evaluator.decide((&mut source, ""))?;
-        } else {
-            evaluator.update_verdicts();
-        }
+        let mut evaluator = self.start_judging(case)?;
+        evaluator.accept_misses(other_times);
+        let mut source = |_: &str, runs: &[CaseRun]| self.probes_of(case, runs);
+        evaluator.decide((&mut source, ""))?;
         Ok(evaluator.target_results(&|_| None))
     }
 
