@@ -497,6 +497,8 @@ pub struct TrunkRecord {
     pub all_busy: f64,
     /// Calls that found no idle channel.
     pub blocked: u64,
+    /// The incoming ones among them. An outgoing fax only waits.
+    pub(crate) blocked_callers: u64,
     /// Calls to and from the trunk's servers.
     pub calls: CallStats,
     /// The inbound subset of `calls`.

@@ -218,7 +218,7 @@ fn network_tables(record: &Record, metrics: &RunMetrics) -> Vec<Table> {
         ("most busy", "channels_busy.max"),
         ("utilisation", "channels_busy.share"),
         ("all busy", "channels_busy.all"),
-        ("missed calls", "not_carried"),
+        ("found no channel", "not_carried"),
     ];
     let trunks = metrics.table(
         "trunk",

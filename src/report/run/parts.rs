@@ -34,7 +34,7 @@ pub(super) fn table(record: &Record, metrics: &RunMetrics, limit: usize) -> Tabl
             Cell::gauge(utilisation),
         ];
         cells.resize(6, Cell::default());
-        cells.push(metrics.cell(&format!("{}.not_carried", trunk.name)));
+        cells.push(if has_callers { trunk.blocked_callers.into() } else { Cell::default() });
         trunks.push(PartRow { utilisation, cells });
     }
     let part_count = servers.len() + trunks.len();

@@ -577,6 +577,7 @@ impl ResourceMetrics {
             busy_max: trunk.peak as u32,
             all_busy: mean(trunk.all_busy),
             blocked: trunk.blocked,
+            blocked_callers: trunk.blocked_callers,
             calls: CallStats::default(),
             incoming_calls: CallStats::default(),
             dropped: 0,

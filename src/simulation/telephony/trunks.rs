@@ -126,6 +126,8 @@ struct Trunk {
     all_busy: TimeWeighted,
     /// The number of servers' calls that found no idle channel. Background calls are not counted.
     blocked: u64,
+    /// The incoming ones among them.
+    blocked_callers: u64,
 }
 
 /// The arrival process of a trunk's non-fax calls.
@@ -149,6 +151,8 @@ pub(crate) struct TrunkMetrics {
     pub(crate) all_busy: u128,
     /// The number of servers' calls that found no idle channel. Background calls are not counted.
     pub(crate) blocked: u64,
+    /// The incoming ones among them.
+    pub(crate) blocked_callers: u64,
 }
 
 /// The busy channels of a trunk, by the kind of call.
@@ -242,6 +246,7 @@ impl TrunkTable {
             busy: TimeWeighted::default(),
             all_busy: TimeWeighted::default(),
             blocked: 0,
+            blocked_callers: 0,
         });
         let mut by_server: Vec<Vec<_>> = Vec::new();
         if !scenario.trunks.is_empty() {
@@ -543,6 +548,7 @@ impl TrunkTable {
             peak: trunk.busy.peak(),
             all_busy: trunk.all_busy.integral(now),
             blocked: trunk.blocked,
+            blocked_callers: trunk.blocked_callers,
         })
     }
 
@@ -552,6 +558,7 @@ impl TrunkTable {
             trunk.busy.reset(now);
             trunk.all_busy.reset(now);
             trunk.blocked = 0;
+            trunk.blocked_callers = 0;
         }
     }
 }
@@ -616,16 +623,18 @@ impl Core<'_, '_> {
         // Count the call against the last trunk that it would have tried.
         let fax = self.faxes.get(job);
         let scenario = self.context.scenario;
+        let is_caller = fax.direction == Direction::Incoming;
         let is_tried = |trunk| {
-            fax.direction != Direction::Incoming
-                || scenario.trunk_delivers(trunk, self.telephony.numbers.dialled(fax))
+            !is_caller || scenario.trunk_delivers(trunk, self.telephony.numbers.dialled(fax))
         };
         let Some(&(trunk, access)) =
             self.telephony.trunks.all_of(server).iter().rfind(|(trunk, _)| is_tried(*trunk))
         else {
             return;
         };
-        self.telephony.trunks.trunks[trunk.index()].blocked += 1;
+        let state = &mut self.telephony.trunks.trunks[trunk.index()];
+        state.blocked += 1;
+        state.blocked_callers += u64::from(is_caller);
         let is_down = access != TrunkAccess::Open;
         self.emit_for_job(job, TraceEvent::TurnedAway { trunk, server, job, is_down, waits });
     }

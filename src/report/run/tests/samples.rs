@@ -70,7 +70,8 @@ pub(super) fn overload() -> Record {
     record.traffic[1].calls = calls(230, 42);
     record.incoming_calls = calls(230, 42);
     record.calls = calls(630, 42);
-    record.trunks[0].blocked = 42;
+    record.trunks[0].blocked = 57;
+    record.trunks[0].blocked_callers = 42;
     set_waits(&mut record, Cause::Line, 900.0);
     let blocked = Harm {
         saturated_component: Some(component(SIP)),
@@ -380,6 +381,7 @@ fn trunk() -> TrunkRecord {
         busy_max: 6,
         all_busy: 0.01,
         blocked: 0,
+        blocked_callers: 0,
         calls: calls(600, 0),
         incoming_calls: calls(200, 0),
         dropped: 0,

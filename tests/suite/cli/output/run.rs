@@ -35,6 +35,20 @@ fn screen_has_the_counts_of_the_run() {
 }
 
 #[test]
+fn missed_calls_of_a_trunk_are_those_of_callers() {
+    // The first fax takes the only channel for 10 minutes. Two more wait for it, and one caller is turned away.
+    let dir = TestDir::new(
+        "length = '2 h'\nservers.fax.lines = 4\ntrunks.sip.channels = 1\n\
+         traffic = [{ at = ['1 min', '3 min', '4 min'], holding-time = '10 min' }, \
+         { from = 'remote', at = ['5 min'], redials = 0 }]\n",
+    );
+    assert_eq!(observe(&dir, "office.toml")["metrics"]["sip.not_carried"], 3);
+    let text = dir.faxsim("run office.toml").expect_success();
+    let row = text.lines().find(|line| line.starts_with("sip ")).expect(&text);
+    assert_eq!(numbers(row).last(), Some(&1.0), "{text}");
+}
+
+#[test]
 fn seed_and_set_change_the_run() {
     let dir = TestDir::new(OFFICE);
     let run = observe(&dir, "office.toml --seed 7 --set server15.lines=6 --out out");
