@@ -33,8 +33,17 @@ const LANE_HEIGHT: i32 = LABEL_TOP + 42;
 /// The room above the lanes, for the marks of the failure and the repair.
 const HEADER_HEIGHT: i32 = 20;
 
+/// A run that gets a lane.
+pub(crate) struct PicturedRun<'a> {
+    pub(crate) name: String,
+    /// A few words on what its policy does, or nothing.
+    pub(crate) summary: &'static str,
+    pub(crate) course: &'a OutageCourse,
+}
+
 struct Lane<'a> {
     name: String,
+    summary: &'static str,
     course: &'a OutageCourse,
     /// `None` if this run does not have the outage.
     account: Option<&'a OutageAccount>,
@@ -59,10 +68,10 @@ pub(crate) struct OutagePicture<'a> {
 }
 
 impl<'a> OutagePicture<'a> {
-    /// Returns `None` unless an outage in one of the named `runs` met a fax or interrupted the service.
-    pub(crate) fn of(runs: Vec<(String, &'a OutageCourse)>) -> Option<Self> {
+    /// Returns `None` unless an outage in one of the `runs` met a fax or interrupted the service.
+    pub(crate) fn of(runs: Vec<PicturedRun<'a>>) -> Option<Self> {
         let mut candidates = Vec::new();
-        for &(_, course) in &runs {
+        for &PicturedRun { course, .. } in &runs {
             candidates.extend(
                 course
                     .accounts
@@ -75,7 +84,7 @@ impl<'a> OutagePicture<'a> {
             candidates.into_iter().rev().max_by_key(|(account, _)| account.severity())?;
         let mut lanes = Vec::new();
         let mut until = worst.down_at;
-        for (name, course) in runs {
+        for PicturedRun { name, summary, course } in runs {
             let mut accounts = course.accounts.iter();
             let account = accounts.find(|own| {
                 own.down_at == worst.down_at && own.failed.path() == worst.failed.path()
@@ -87,7 +96,7 @@ impl<'a> OutagePicture<'a> {
                         .map_or(course.measured.until, |(gone_at, back_at)| gone_at.max(back_at)),
                 );
             }
-            lanes.push(Lane { name, course, account });
+            lanes.push(Lane { name, summary, course, account });
         }
         let measured = worst_course.measured;
         let margin =
@@ -253,10 +262,13 @@ impl<'a> OutagePicture<'a> {
         }
         let peak = curve.iter().copied().fold(0.0, f64::max);
         html! {
-            text.b y="14" font-size="14" { (format::abbreviate(&lane.name, 22)) }
-            text.s.e x="100%" y="14" { "up to " (Number::count(peak).to_string()) " waiting" }
+            text y="14" {
+                tspan.b font-size="14" { (format::abbreviate(&lane.name, 22)) }
+                @if !lane.summary.is_empty() { tspan dx="8" { (lane.summary) } }
+            }
             rect.lane y=(CURVE_TOP) width="100%" height=(CURVE_HEIGHT) {}
             (stretch_to_width(CURVE_TOP, CURVE_HEIGHT, COLUMNS, &html! { path.f.slow d={ (path) "V" (CURVE_HEIGHT) "z" } {} }))
+            text.s.e x="100%" dx="-4" y=(CURVE_TOP + 13) { "up to " (Number::count(peak).to_string()) " waiting" }
             @if let Some(account) = lane.account {
                 @for at in [Some(account.down_at), account.up_at].into_iter().flatten().filter(|&at| at <= self.window.until) {
                     @let x = css_percent(self.position(at));

@@ -90,7 +90,11 @@ impl RankedStudy<'_> {
     }
 
     /// Returns a few words on what the policy of `member` does, or nothing unless `group` compares policies.
-    pub(super) fn policy_summary(&self, group: &Group, member: Alternative) -> &'static str {
+    pub(in crate::report) fn policy_summary(
+        &self,
+        group: &Group,
+        member: Alternative,
+    ) -> &'static str {
         if group.dimension != Dimension::Policy {
             return "";
         }

@@ -14,7 +14,7 @@ use crate::record::timeline::RunTimeline;
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
 use crate::report::origin::Command;
-use crate::report::outage::picture::OutagePicture;
+use crate::report::outage::picture::{OutagePicture, PicturedRun};
 use crate::report::outage::qualify;
 use crate::report::page::{self, FILE};
 use crate::report::run::page::{ExpectationResult, RunPage};
@@ -50,7 +50,11 @@ pub(super) fn write(
         folder.write_bytes(page::animation::FILE, film.as_bytes())?;
         files.push(page::animation::FILE.to_owned());
     }
-    let outage = OutagePicture::of(vec![(record.policy.clone(), &outages)]);
+    let outage = OutagePicture::of(vec![PicturedRun {
+        name: record.policy.clone(),
+        summary: "",
+        course: &outages,
+    }]);
     let page = RunPage {
         run: RunData { record, course: &series },
         results,

@@ -17,7 +17,7 @@ use crate::report::file_names::{DELIVERY_TIME_CHART, FIRST_RUN_CHART, SERVER_LOA
 use crate::report::format::short_span;
 use crate::report::metric_labels::metric_title;
 use crate::report::model::{Number, PlottedValue, Unit};
-use crate::report::outage::picture::OutagePicture;
+use crate::report::outage::picture::{OutagePicture, PicturedRun};
 use crate::report::page::load_balance;
 use crate::report::study::measures::Measure;
 
@@ -122,7 +122,11 @@ impl<'a> StudyCharts<'a> {
         for member in ranking.order(self.study.table) {
             if let Some(run) = self.details.first_runs.iter().find(|run| run.alternative == member)
             {
-                runs.push((self.study.name(&ranking.group, member), &run.outage_course));
+                runs.push(PicturedRun {
+                    name: self.study.name(&ranking.group, member),
+                    summary: self.study.policy_summary(&ranking.group, member),
+                    course: &run.outage_course,
+                });
             }
         }
         OutagePicture::of(runs)

@@ -16,7 +16,7 @@ use crate::record::window::Window;
 use crate::record::{Record, Results};
 use crate::report::chart::size::Size;
 use crate::report::origin::Command;
-use crate::report::outage::picture::OutagePicture;
+use crate::report::outage::picture::{OutagePicture, PicturedRun};
 use crate::report::screen::Screen;
 
 fn print(record: &Record, width: usize, shows_all: bool) -> String {
@@ -50,7 +50,11 @@ fn page(record: &Record) -> String {
         measured: Window { from: Time::ZERO + record.warm_up, until: Time::ZERO + record.length },
         backlog: vec![2.0; 480],
     };
-    let picture = OutagePicture::of(vec![(record.policy.clone(), &outages)]);
+    let picture = OutagePicture::of(vec![PicturedRun {
+        name: record.policy.clone(),
+        summary: "",
+        course: &outages,
+    }]);
     let mut command = Command::new(["run", "office.toml"].map(str::to_owned), None);
     "VERSION".clone_into(&mut command.version);
     let page = RunPage {
