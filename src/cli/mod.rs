@@ -205,6 +205,7 @@ fn parse(arguments: Vec<OsString>) -> Result<(Cli, ArgMatches), clap::Error> {
     // Laying out the help of every command would slow down short runs, which never print it.
     let matches = definition()
         .try_get_matches_from(&arguments)
-        .or_else(|_| help::with_grouped_help(definition()).try_get_matches_from(arguments))?;
+        .or_else(|_| help::with_grouped_help(definition()).try_get_matches_from(arguments))
+        .map_err(older_words::with_advice)?;
     Ok((Cli::from_arg_matches(&matches)?, matches))
 }

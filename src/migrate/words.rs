@@ -10,6 +10,16 @@ use crate::record::metrics::MetricSpec;
 #[derive(Clone, Copy)]
 pub(crate) struct Words(&'static [(&'static str, &'static str)]);
 
+/// Returns what to write in place of an `option` that a command no longer has.
+pub(crate) fn advice_for_option(option: &str) -> Option<&'static str> {
+    match option {
+        "--rules" => Some("write `--policy`"),
+        "--survive-server" => Some("write `--also \"server down\"`"),
+        "--force" => Some("this command saves no runs, so leave it out"),
+        _ => None,
+    }
+}
+
 /// The keys of scenarios and action logs. `patent` is that of the policy's settings.
 pub(crate) const KEYS: Words = Words(&[
     ("policy", "rules"),

@@ -174,3 +174,16 @@ fn varied_path_can_be_named_in_other_words() {
     assert!(same.contains("fax.disk=2MiB") && !same.contains("fax.disk=1MiB"), "{same}");
     assert_eq!(same, other);
 }
+
+#[test]
+fn option_that_is_gone_names_its_successor() {
+    let dir = TestDir::new("servers.fax.lines = 1\n");
+    for (command, successor) in [
+        ("run office.toml --rules patent", "--policy"),
+        ("plan office.toml --survive-server", "--also"),
+    ] {
+        let error = dir.faxsim(command).expect_error(2);
+        assert!(error.contains(successor) && !error.contains("-- --"), "{error}");
+    }
+    assert!(!dir.faxsim("run office.toml --force").expect_error(2).contains("-- --"));
+}
