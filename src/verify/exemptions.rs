@@ -2,6 +2,7 @@
 //! touched that fax, and each use is counted.
 
 use std::collections::BTreeSet;
+use std::fmt::Write as _;
 
 use crate::base::ids::JobId;
 
@@ -66,6 +67,13 @@ exemptions! {
         "A long wait: the server with the fax takes over 5 s to write a page.",
 }
 
+/// Words in the reasons, each with the sentence that explains it.
+const TERMS: [(&str, &str); 3] = [
+    ("undeclared", "A duplicate is undeclared if its fax was not recorded as in doubt."),
+    ("bounded", "Doubt is bounded if the protocol guarantees `bounds-doubt`."),
+    ("vote", "Under `hardened` with two copies, a vote decides which server sends a fax."),
+];
+
 /// Explains the exemption that `topic` names, or all of them for "exemptions". Returns `None` for any other topic.
 pub(crate) fn help(topic: &str) -> Option<String> {
     let mut paragraphs = Vec::new();
@@ -74,7 +82,16 @@ pub(crate) fn help(topic: &str) -> Option<String> {
             paragraphs.push(format!("{name}\n  {reason}\n"));
         }
     }
-    (!paragraphs.is_empty()).then(|| paragraphs.concat())
+    if paragraphs.is_empty() {
+        return None;
+    }
+    let mut text = paragraphs.concat();
+    for (word, meaning) in TERMS {
+        if text.contains(word) {
+            let _ = write!(text, "\n{meaning}\n");
+        }
+    }
+    Some(text)
 }
 
 /// The exemptions that the faxes of one run, or of one state, have needed.

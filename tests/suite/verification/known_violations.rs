@@ -1,5 +1,5 @@
 //! A built-in policy may violate an invariant only for a known cause. Each cause has an example in
-//! `tests/fixtures/violations`, which `docs/invariants.md` explains.
+//! `tests/fixtures/violations`, whose README explains them.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -94,13 +94,15 @@ fn with_policy(log: &str, policy: &str) -> String {
 }
 
 #[test]
-fn each_known_violation_has_an_example_that_the_manual_explains() {
-    let manual = fs::read_to_string(repository().join("docs/invariants.md")).unwrap();
+fn each_known_violation_has_an_example_that_is_explained() {
+    let guide =
+        fs::read_to_string(repository().join("tests/fixtures/violations/README.md")).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let copy = folder.path().join("example.log");
     for KnownViolation { example, invariant, policies, .. } in KNOWN_VIOLATIONS {
         let path = format!("tests/fixtures/violations/{example}.log");
-        let row = manual.lines().find(|line| line.contains(&path)).expect(&path);
+        let row =
+            guide.lines().find(|line| line.contains(&format!("({example}.log)"))).expect(&path);
         assert!(row.to_lowercase().contains(invariant), "{row}");
         let log = fs::read_to_string(repository().join(&path)).unwrap();
         for policy in *policies {

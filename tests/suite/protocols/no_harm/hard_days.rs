@@ -199,7 +199,7 @@ impl Trial {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Gap {
     /// Under `patent`, nothing repeats or ends the handover of a received fax that is interrupted, or
-    /// for which the peer has no space. See "Known violations" in `docs/invariants.md`.
+    /// for which the peer has no space. See `tests/fixtures/violations`.
     ReceivedFaxStuckInHandover,
     /// A shared queue or a second copy takes most faxes across the link, which is saturated even
     /// without faults. See "Thin links" in `docs/policies.md`.
