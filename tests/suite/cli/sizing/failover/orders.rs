@@ -473,8 +473,8 @@ fn an_interrupted_plan_names_no_size_of_a_changed_site() {
             result => break result.unwrap(),
         }
     };
-    // Without the reservation, the batch fills 16 lines and more.
-    assert!(plan.minimum().is_none_or(|lines| lines[0].parse::<u32>().unwrap() > 16));
+    // Without the reservation, the batch fills up to 50 lines for 180 s or longer, which is 5 % of its hour.
+    assert!(plan.minimum().is_none_or(|lines| lines[0].parse::<u32>().unwrap() > 50));
     assert!(plan.to_json().contains("for incoming calls"));
     assert!(interruptions > 5, "{interruptions}");
 }

@@ -200,6 +200,6 @@ mod experiments {
             );
         }
         assert!(percentages.iter().all(|percent| (92.0..=99.0).contains(percent)), "{table}");
-        doc_figures::check_experiment("docs/accuracy.md", "coverage", &table, Some(seeds));
+        doc_figures::check_experiment("reports/error-rates.md", "coverage", &table, Some(seeds));
     }
 }

@@ -265,6 +265,11 @@ fn report_states_whether_the_lines_are_enough() {
     let page = read_page(&dir, "answer");
     assert!(page.contains(">30 lines are enough on an ordinary day"), "{page}");
     assert!(page.contains("Orders &amp; more") && page.contains("60 faxes an hour"), "{page}");
+    let scripts: Vec<_> = page.split("<script").skip(1).collect();
+    assert!(
+        scripts.len() == 1 && scripts[0].contains("png"),
+        "only the export of charts needs a script"
+    );
 
     // The same command writes the same page.
     dir.run(arguments).expect_success();
