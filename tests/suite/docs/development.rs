@@ -1,4 +1,4 @@
-//! Checks the commands of `docs/development.md`. They build the program or run its tests, so no test can run them.
+//! Checks the commands of `CONTRIBUTING.md`. They build the program or run its tests, so no test can run them.
 //! Instead, each script, group, experiment, profile, feature and test that they name must exist.
 
 use std::process::Command;
@@ -41,7 +41,7 @@ fn is_placeholder(word: &str) -> bool {
 
 #[test]
 fn scripts_and_their_arguments_exist() {
-    let page = read("docs/development.md");
+    let page = read("CONTRIBUTING.md");
     let full = read(".ci/full");
     let tests = test_names();
     let mut scripts = commands(&page);
@@ -70,7 +70,7 @@ fn scripts_and_their_arguments_exist() {
 
 #[test]
 fn profiles_features_and_tests_of_cargo_commands_exist() {
-    let page = read("docs/development.md");
+    let page = read("CONTRIBUTING.md");
     let manifest = read("Cargo.toml");
     let tests = test_names();
     let mut checked = 0;

@@ -131,6 +131,11 @@ impl Shell {
         for variable in ["CI", "GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY"] {
             shell.env_remove(variable);
         }
+        for role in ["AUTHOR", "COMMITTER"] {
+            shell
+                .env(format!("GIT_{role}_NAME"), "faxsim")
+                .env(format!("GIT_{role}_EMAIL"), "faxsim@example.org");
+        }
         let output = shell.current_dir(&self.working_folder).output().expect("the shell starts");
         let stdout = String::from_utf8(output.stdout).expect("the output is UTF-8");
         assert!(
@@ -226,7 +231,7 @@ fn published_readme_and_worked_example_work_in_one_empty_folder() {
     shell.check_picture("site.svg", "docs/images/two-offices.svg");
     shell.check_picture("decision/charts/proposed-site.svg", "docs/images/proposed.svg");
     shell.follow(Path::new("README.md"));
-    shell.check_picture("../balance/charts/server-load.svg", "docs/images/load-balance.svg");
+    shell.check_picture("../balance.svg", "docs/images/load-balance.svg");
 }
 
 #[test]
@@ -269,12 +274,18 @@ fn every_command_of_the_guides_to_runs_and_policies_succeeds() {
 #[ignore = "makes hundreds of runs"]
 fn published_sweep_of_load_and_imbalance() {
     let mut shell = Shell::in_clone();
-    shell.run("faxsim new office.toml");
-    shell.follow(Path::new("docs/studies.md"));
+    shell.follow(Path::new("reports/imbalance.md"));
     for name in ["load", "imbalance"] {
         let chart = format!("by-{name}/charts/outgoing.within(5 min).svg");
         shell.check_picture(&chart, &format!("docs/images/sweep-{name}.svg"));
     }
+}
+
+#[test]
+#[ignore = "makes hundreds of runs"]
+fn published_figures_of_plot() {
+    let mut shell = Shell::in_clone();
+    shell.follow(Path::new("docs/studies.md"));
     for name in ["balance", "recovery", "servers"] {
         shell.check_picture(&format!("{name}.svg"), &format!("docs/images/plot-{name}.svg"));
     }

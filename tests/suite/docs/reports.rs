@@ -108,7 +108,7 @@ mod before_release {
         let [alone, together] =
             [0, 1].map(|row| outages[row]["backlog_gone_after_s"].parse::<f64>().unwrap() / 60.0);
         let caption = format!(
-            "the backlog is gone {alone:.0} minutes after the repair. With the patent's takeover, it takes {together:.0}."
+            "the backlog is gone {alone:.0} minutes after the repair. If peers take over, it takes {together:.0}."
         );
         let readme =
             fs::read_to_string(repository().join("README.md")).expect("the README is readable");

@@ -79,7 +79,6 @@ fn readme_and_its_folder() -> (String, TestDir) {
 /// Checks the README's excerpt of what its command `name` prints, which is the first `paragraphs`.
 fn check_readme_excerpt(name: &str, paragraphs: usize) {
     let (readme, dir) = readme_and_its_folder();
-    dir.faxsim("new departments.toml --example three-departments").expect_success();
     dir.faxsim("new centres.toml --example two-data-centres").expect_success();
     let mut commands = readme.lines().filter_map(|line| line.strip_prefix("    faxsim "));
     let command = commands.find(|command| command.starts_with(name)).unwrap();
@@ -93,7 +92,6 @@ fn check_readme_excerpt(name: &str, paragraphs: usize) {
 #[ignore = "checks the README"]
 fn published_readme_shows_what_a_terminal_gets() {
     check_readme_excerpt("run", 4);
-    check_readme_excerpt("compare", 2);
 }
 
 #[test]

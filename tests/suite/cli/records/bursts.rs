@@ -337,7 +337,12 @@ mod experiments {
                 counts.map(|it: u32| it.to_string()).join(" | ")
             );
         }
-        doc_figures::check_experiment("docs/accuracy.md", "fitted-lines", &table, Some(seeds));
+        doc_figures::check_experiment(
+            "reports/error-rates.md",
+            "fitted-lines",
+            &table,
+            Some(seeds),
+        );
         let right = totals[0] + totals[1];
         // A log can lack the rare large bursts of its site, and nothing in it then shows that.
         assert!(right >= 90 && totals[1] * 7 <= right && totals[4] <= 1, "{table}");

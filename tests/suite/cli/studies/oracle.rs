@@ -315,7 +315,7 @@ mod experiments {
                 tally.add_gate(&dir, gate, seed);
             }
         }
-        check_experiment("docs/accuracy.md", "ranking", &tally.table(), Some(seeds));
+        check_experiment("reports/error-rates.md", "ranking", &tally.table(), Some(seeds));
         let Tally { sole_winners, overturned, clear_regressions, harmless_changes, .. } = &tally;
         assert!(
             *sole_winners >= 40 && clear_regressions.len() >= 40 && harmless_changes.len() >= 40
