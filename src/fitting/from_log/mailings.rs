@@ -11,7 +11,7 @@ use crate::base::ordering::StableSort as _;
 const HOUR_SECS: u64 = 3_600;
 /// The usual rate is that of the hour of the day with this rank, so that a few hours of mailings do not raise it.
 const USUAL_RANK: usize = 6;
-/// A mailing has more than this multiple of the usual rate,
+/// A mailing has more than this multiple of the usual rate and of that of its own hour,
 const RATE_FACTOR: f64 = 2.0;
 /// and more than this many faxes an hour, which one line can send.
 const MIN_HOURLY_RATE: f64 = 30.0;
@@ -156,6 +156,10 @@ impl LoggedArrivals<'_> {
             }
             let regular_rate = regular_rates[hour_of(start)];
             let regular = regular_rate * duration as f64 / HOUR_SECS as f64;
+            // A peak hour can itself have twice the usual rate.
+            if !has_queued && rush.len() as f64 - RATE_FACTOR * regular < MIN_EXCESS {
+                continue;
+            }
             let size = (rush.len() as f64 - regular).round().max(2.0) as usize;
             let is_at_once = has_queued || duration <= SIMULTANEOUS_SECS;
             mailings.push(Mailing {

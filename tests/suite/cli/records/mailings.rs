@@ -3,7 +3,7 @@
 use std::fs;
 
 use crate::cli::TestDir;
-use crate::support::size::first_if_quick;
+use crate::support::size::{first_if_quick, quick_or_full};
 
 /// Returns a folder with the model `fit.toml` of a site that has this `mailing`, and that model's traffic.
 fn fit(mailing: &str, weeks: u32) -> (TestDir, toml::Table) {
@@ -47,6 +47,23 @@ fn recurring_mailing_keeps_its_times_and_its_size() {
                 ["office.toml", "fit.toml"].map(|file| mean_of(&dir, file, metric));
             assert!((fitted / real - 1.0).abs() < tolerance, "{metric}: {fitted}, {real}\n{model}");
         }
+    }
+}
+
+#[test]
+fn peak_hours_are_no_mailing() {
+    // Two hours have twice the rate of the other six.
+    let stages = "stages = [{ at = '08:00', rate = '100 /h' }, { at = '10:00', rate = '200 /h' }, \
+        { at = '12:00', rate = '100 /h' }, { at = '16:00', rate = '0 /h' }]";
+    for seed in 1..=quick_or_full(3, 20) {
+        let dir = TestDir::new(&format!(
+            "seed = {seed}\nstart = 'Mon 00:00'\nlength = '5 d'\nservers.fax.lines = 20\n\
+             traffic = [{{ {stages}, every = 'day' }}]\n"
+        ));
+        assert_eq!(dir.faxsim("run office.toml --out real").code, 0);
+        dir.faxsim("new fit.toml --from-log real/data/xferfaxlog").expect_success();
+        let model: toml::Table = fs::read_to_string(dir.path("fit.toml")).unwrap().parse().unwrap();
+        assert_eq!(model["traffic"].as_array().unwrap().len(), 1, "seed {seed}: {model}");
     }
 }
 
