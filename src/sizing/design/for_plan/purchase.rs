@@ -19,12 +19,15 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
         let Some(cheapest) = designs.first() else { return Ok(None) };
         let trimmed = self.with_smaller_reservations(cheapest)?;
         let simplest = self.without_needless_settings(trimmed)?;
-        if simplest.structure.edits.is_empty() {
-            return Ok(None);
-        }
+
         // Short runs overlook the few callers of a quiet hour, and the least sizes that pass are near a limit.
         let safest = designs.iter().rev().max_by_key(|design| reservation_count(design));
         let safest = safest.unwrap_or(cheapest);
+        if simplest.structure.edits.is_empty()
+            && (reservation_count(safest) == 0 || self.judge.confirm(&options(&simplest))?)
+        {
+            return Ok(None);
+        }
         let mut attempts = vec![simplest.clone()];
         if reservation_count(&simplest) >= reservation_count(safest) {
             attempts
@@ -36,7 +39,7 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
         }
         attempts.dedup_by_key(|design| options(design));
         for design in attempts {
-            if self.is_advisable(&design)? {
+            if !design.structure.edits.is_empty() && self.is_advisable(&design)? {
                 return self.describe(&design).map(Some);
             }
             if self.judge.is_budget_spent() {

@@ -132,3 +132,14 @@ fn steps_of_a_proposal_cover_each_change_once_and_only_the_last_is_confirmed() {
     let cheap = steps.iter().rfind(is_cheap).unwrap();
     assert!(cheap["undelivered"].as_f64() < Some(60.0), "{steps:#?}");
 }
+
+#[test]
+#[ignore = "makes thousands of runs"]
+fn reservation_stays_if_only_full_runs_show_the_callers_who_need_it() {
+    // Few callers meet the evening's mailing, so short runs pass without any reservation.
+    let dir = fixture("evening-mailing");
+    let json = plan(&dir, "--out answer");
+    let options = options_of(&json["design"]);
+    assert!(options.iter().any(|option| option.contains("incoming-only")), "{options:?}");
+    assert!(undelivered(&dir, "answer/proposed.toml", "") < 1.0, "{options:?}");
+}
