@@ -355,6 +355,8 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         }
         let resized = new_site.scenario.sizes_that_differ(&site.scenario);
         changes.extend(resizing_changes(&site.scenario.part_sizes(), &resized));
+        // A reservation may need the lines or channels that are bought.
+        changes.stable_sort_by_key(|change| matches!(change.kind, ChangeKind::Reserved { .. }));
         Ok(Design { changes, set })
     }
 }

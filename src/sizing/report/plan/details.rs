@@ -38,7 +38,12 @@ pub(super) fn add_to(report: &mut Report, plan: &Plan) {
     report.add_details("Each target", [targets(plan)]);
     report.add_details("Harm and waits", harms(plan).into_iter().chain(waits(plan)));
     let tried = &plan.sizes.tried;
-    report.add_details("Sizes tried", (!tried.is_empty()).then(|| tables::choices(plan, tried)));
+    let title = if plan.with_free_changes.is_some() {
+        "Sizes tried without the free changes"
+    } else {
+        "Sizes tried"
+    };
+    report.add_details(title, (!tried.is_empty()).then(|| tables::choices(plan, tried)));
     report.add_details("Headroom", headroom(plan));
     report.add_details("Formula", formula(plan));
     report.add_details(METHOD, [method(plan)]);

@@ -9,7 +9,7 @@ use crate::sizing::report::failover::tables::{explain_marks, marked_by_verdict};
 use crate::sizing::report::failover::{MIN_NAMED_FAXES, changes, set_options};
 use crate::sizing::report::targets::TargetLabels;
 use crate::sizing::results::capacity::{Assessment, Counter, TargetResult};
-use crate::sizing::results::plan::{Choice, Plan, Row};
+use crate::sizing::results::plan::{Choice, Condition, Plan, Row};
 
 const MAX_DESIGNS: usize = 5;
 
@@ -37,7 +37,7 @@ pub(super) fn situations(plan: &Plan) -> Table {
             table.notes.push(format!("no traffic to judge with {name}"));
             continue;
         }
-        let needed = needed_cell(row);
+        let needed = needed_cell(plan, row);
         let now = row.now.as_ref().map_or_default(|now| columns.cells(now));
         table.push([name.into(), needed.into()].into_iter().chain(now));
         if let Some(after) = &row.after {
@@ -52,12 +52,19 @@ pub(super) fn situations(plan: &Plan) -> Table {
     if (plan.with_free_changes.is_some() || plan.sizes.is_by_part)
         && plan.rows.iter().any(|row| row.needed.is_some())
     {
-        table.notes.push("needed if nothing else changes".to_owned());
+        table.notes.push("needed: if nothing else changes".to_owned());
+    }
+    let keeps_faults = |row: &Row| {
+        matches!(row.condition, Condition::Also(_))
+            && row.assessments().all(|assessment| assessment.kind.outage().is_none())
+    };
+    if plan.site.has_incidents && plan.rows.iter().any(keeps_faults) {
+        table.notes.push("other loads and settings include the file's outages".to_owned());
     }
     table
 }
 
-fn needed_cell(row: &Row) -> String {
+fn needed_cell(plan: &Plan, row: &Row) -> String {
     let Some(needed) = &row.needed else { return String::new() };
     names::needed(needed).unwrap_or_else(|| match &needed.too_small {
         Some(value)
@@ -66,6 +73,7 @@ fn needed_cell(row: &Row) -> String {
         {
             format!("over {value}")
         }
+        Some(_) if plan.advice().is_some() => "not alone".to_owned(),
         Some(_) => "none helps".to_owned(),
         None => "unknown".to_owned(),
     })
