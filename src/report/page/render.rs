@@ -11,6 +11,8 @@ use crate::report::model::{Block, Cell, Chart, Report, Table, Tone, Width};
 const MAX_ROWS: usize = 100;
 /// On a phone, a row with more values than this takes several lines, and each value has its own label.
 const MAX_PHONE_COLUMNS: usize = 4;
+/// The rows that fit the screen of a phone if each cell has its label.
+const MAX_LABELLED_ROWS: usize = 5;
 
 /// `links` lead to related pages.
 pub(crate) fn page(report: &Report, title: &str, links: &Html) -> String {
@@ -73,15 +75,24 @@ pub(crate) fn table(table: &Table) -> Html {
     let mut table = table.without_empty_columns();
     table.truncate(MAX_ROWS);
     let values = table.column_count() - 1;
-    let phone_layout = match values {
+    // A long table would fill several screens of a phone with labels, so that leaves out optional columns instead.
+    let optional = if table.row_count() > MAX_LABELLED_ROWS { table.optional_columns } else { 0 };
+    let phone_values = if values - optional <= MAX_PHONE_COLUMNS && table.text_columns.is_empty() {
+        values.min(MAX_PHONE_COLUMNS)
+    } else {
+        values
+    };
+    let phone_layout = match phone_values {
         ..=1 => None,
-        _ if values <= MAX_PHONE_COLUMNS && table.text_columns.is_empty() => Some("two-lines"),
+        _ if phone_values <= MAX_PHONE_COLUMNS && table.text_columns.is_empty() => {
+            Some("two-lines")
+        }
         _ => Some("labelled"),
     };
     let headings = &table.rows[0];
     html! { figure.table {
         @if !table.caption.is_empty() { h2 { (prose(&table.caption)) } }
-        @if table.row_count() > 0 { div.wide { table class=[phone_layout] style={ "--n:" (values) } {
+        @if table.row_count() > 0 { div.wide { table class=[phone_layout] style={ "--n:" (phone_values) } {
             @if table.has_headings() { thead { tr { @for (column, heading) in headings.iter().enumerate() {
                 th.n[table.is_numeric(column)] scope="col" { (heading.text) }
             } } } }

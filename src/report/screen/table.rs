@@ -14,6 +14,8 @@ const NOTE_GAP: &str = "   ";
 const MAX_HEADING_LINES: usize = 3;
 /// Cells are not wrapped into narrower columns.
 const MIN_WRAPPED_WIDTH: usize = 12;
+/// A word up to this width is taken for a name.
+const MAX_NAME_WIDTH: usize = 20;
 const BAR_WIDTH: usize = 10;
 
 impl Table {
@@ -114,6 +116,13 @@ impl Table {
         widths
     }
 
+    /// Returns the least width to which `column` can be wrapped without splitting a word.
+    fn unsplit_width(&self, column: usize) -> usize {
+        let words = self.cells(column).flat_map(|cell| phrases(&cell.text));
+        let indent = if column == 0 { INDENT.len() } else { 0 };
+        words.map(|word| word.width() + indent).fold(MIN_WRAPPED_WIDTH, usize::max)
+    }
+
     /// Returns whether no cell needs to be wrapped.
     pub(in crate::report) fn fits(&self, width: usize) -> bool {
         total(&self.narrow_widths()) <= width
@@ -122,11 +131,25 @@ impl Table {
     /// Narrows the widest columns until the table fits, or gives any spare room to the tallest headings.
     fn column_widths(&self, width: usize) -> Vec<usize> {
         let mut widths = self.narrow_widths();
-        while total(&widths) > width {
-            match widths.iter_mut().max() {
-                Some(widest) if *widest > MIN_WRAPPED_WIDTH => *widest -= 1,
-                _ => return widths,
+        // A long word is split only if wrapping between words does not make enough room, and a name only if no column is
+        // left to drop.
+        let longest_words = if widths.len() > 2 {
+            &[usize::MAX, MAX_NAME_WIDTH][..]
+        } else {
+            &[usize::MAX, MIN_WRAPPED_WIDTH]
+        };
+        for &longest_word in longest_words {
+            let least: Vec<_> = (0..widths.len())
+                .map(|column| self.unsplit_width(column).min(longest_word))
+                .collect();
+            while total(&widths) > width {
+                let columns = widths.iter_mut().zip(&least).filter(|(own, least)| **own > **least);
+                let Some(widest) = columns.map(|(own, _)| own).max() else { break };
+                *widest -= 1;
             }
+        }
+        if total(&widths) > width {
+            return widths;
         }
         self.widen_for_headings(widths, width)
     }

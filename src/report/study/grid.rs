@@ -11,7 +11,7 @@ use crate::record::outage_means::OutageFigure;
 use crate::report::model::{Cell, INDENT, MISS_MARK, Table, Tone};
 use crate::report::outage::comparison;
 
-/// The rows of all blocks with their titles, unless the user has named more metrics.
+/// The rows of all blocks with their titles, unless the user has named more metrics that vary.
 const MAX_ROWS: usize = 16;
 const MAX_ROWS_IN_BLOCK: usize = 7;
 const MAX_COLUMNS: usize = 10;
@@ -173,12 +173,33 @@ impl<'a> Grid<'a> {
     }
 
     pub(super) fn to_table(&self) -> Table {
-        let quantities = self.quantities();
+        let mut quantities = self.quantities();
+        let mut constants = Vec::new();
+        if quantities.len() * (1 + self.rows.len()) > MAX_ROWS {
+            for quantity in quantities.split_off(1) {
+                match self.constant_value(quantity) {
+                    Some(value) => {
+                        constants.push(format!("{}: always {value}", self.label(quantity)));
+                    }
+                    None => quantities.push(quantity),
+                }
+            }
+        }
         let most = self.priorities.len().min(MAX_COLUMNS);
         let mut tables = (2..=most).rev().map(|count| self.table_of(&quantities, count));
-        tables
+        let mut table = tables
             .find(|table| table.fits(SCREEN_WIDTH))
-            .unwrap_or_else(|| self.table_of(&quantities, most.min(2)))
+            .unwrap_or_else(|| self.table_of(&quantities, most.min(2)));
+        table.notes.extend(constants);
+        table
+    }
+
+    /// Returns the text of `quantity`, if that is the same for all alternatives under all conditions.
+    fn constant_value(&self, quantity: Quantity) -> Option<String> {
+        let members = self.rows.iter().flat_map(|row| row.members.iter().flatten());
+        let mut texts = members.map(|&member| self.cell(member, quantity, false).text);
+        let first = texts.next()?;
+        texts.all(|text| text == first).then_some(first)
     }
 
     fn table_of(&self, quantities: &[Quantity], column_count: usize) -> Table {
