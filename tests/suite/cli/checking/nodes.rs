@@ -634,6 +634,12 @@ fn commands_of_a_new_python_project_work() {
     };
     assert_eq!(exit_code(commands[0]), Some(1), "the first command finds the bug");
     fs::write(dir.path("mine/node.py"), apply_documented_fix(&read("node.py"), "node.py")).unwrap();
+    #[cfg(unix)]
+    super::pull_requests::shell(
+        &dir,
+        "mine",
+        "git init -qb main && git add . && git commit -qm Start",
+    );
     for command in first_if_quick(1, commands) {
         assert_eq!(exit_code(command), Some(0), "{command}");
     }

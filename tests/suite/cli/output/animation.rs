@@ -239,7 +239,8 @@ fn comparison_opens_where_the_backlogs_differ_most() {
     let Some(observed) = observe(&dir.path("out/index.html"), &moments) else { return };
     let summary: Json =
         serde_json::from_str(&fs::read_to_string(dir.path("out/summary.json")).unwrap()).unwrap();
-    let [baseline, rival] = &observed.opening[..] else { panic!("{:?}", observed.opening) };
+    // The better alternative comes first.
+    let [rival, baseline] = &observed.opening[..] else { panic!("{:?}", observed.opening) };
     assert_eq!([&*baseline.name, &*rival.name], ["conventional", "shared-queue"], "{summary}");
     // The chart's data has the means of 288 intervals.
     let mut means = BTreeMap::<_, Vec<f64>>::new();

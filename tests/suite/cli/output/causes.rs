@@ -65,6 +65,11 @@ fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
     );
     let [ample, healthy] = ["sip.channels=192", "faults=[]"]
         .map(|set| run(&dir, &format!("--causes none --set {set}"))["faxes"]["rejected"].clone());
+    let setting = rerun(&found, "setting");
+    let option = setting["changes"][0]["names"][0].as_str().unwrap();
+    assert!(option.starts_with("trunks.sip.incoming-only="), "{setting:#}");
+    let reserved = run(&dir, &format!("--causes none --set {option}"));
+    assert!(reserved["faxes"]["rejected"].as_u64() < failed.as_u64(), "{setting:#}");
     let text = dir.faxsim("run office.toml --all --report out").stdout;
     let [page, summary] = ["out/index.html", "out/summary.json"]
         .map(|file| fs::read_to_string(dir.path(file)).unwrap());
@@ -188,7 +193,7 @@ fn all_reruns_of_a_large_run_can_be_requested() {
     let dir = fixture("small-trunk");
     let over_budget = json!({ "status": "over_budget", "runs": 0, "reruns": [] });
     assert_eq!(run(&dir, "--set length=20d")["causes"], over_budget);
-    assert_eq!(causes(&run(&dir, "--set length=20d --causes all")), ["channels"]);
+    assert_eq!(causes(&run(&dir, "--set length=20d --causes all")), ["channels", "setting"]);
 }
 
 #[test]

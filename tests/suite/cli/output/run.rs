@@ -39,7 +39,8 @@ fn missed_calls_of_a_trunk_are_those_of_callers() {
     // The first fax takes the only channel for 10 minutes. Two more wait for it, and one caller is turned away.
     let dir = TestDir::new(
         "length = '2 h'\nservers.fax.lines = 4\ntrunks.sip.channels = 1\n\
-         traffic = [{ at = ['1 min', '3 min', '4 min'], holding-time = '10 min' }, \
+         documents.letter = { pages = ['itu1'], holding-time = '10 min' }\n\
+         traffic = [{ at = ['1 min', '3 min', '4 min'] }, \
          { from = 'remote', at = ['5 min'], redials = 0 }]\n",
     );
     assert_eq!(observe(&dir, "office.toml")["metrics"]["sip.not_carried"], 3);

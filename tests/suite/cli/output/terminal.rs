@@ -180,10 +180,12 @@ fn long_table_keeps_the_values_that_matter() {
     let headings = numbers(text.lines().find(|row| row.starts_with("load ")).expect(&text));
     assert!(headings.len() < 15, "{text}");
     // For each policy, it has the highest load that meets the target, and the next.
-    let (_, block) = text.split_once("\nsent in 10 min, at worst\n").expect(&text);
-    for row in block.lines().take(2) {
-        let met = headings.len() - row.matches('✗').count();
-        assert!((headings[met] - headings[met - 1] - 0.1).abs() < 1e-9, "{text}");
+    // The target has a block of its own only if it decides the ranking. Otherwise `?` marks the values near its limit.
+    let block = text.split_once("\nsent in 10 min, at worst\n").or(text.split_once("\ntargets\n"));
+    for row in block.expect(&text).1.lines().take(2) {
+        let first_miss = headings.len() - row.matches('✗').count();
+        let mut ends = first_miss - row.matches('?').count()..=first_miss;
+        assert!(ends.any(|end| (headings[end] - headings[end - 1] - 0.1).abs() < 1e-9), "{text}");
     }
 
     let sweep = "--metric outgoing.delivery_time.mean --vary fax1.turnaround-before-dial=\

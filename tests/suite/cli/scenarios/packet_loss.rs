@@ -98,8 +98,10 @@ fn plan_names_the_loss_as_the_bottleneck_and_its_remedy_works() {
         let runs = quick_or_full(&["--replications", "5"][..], &[]);
         let output = unwrapped(&all_output(&dir, &[&plan, runs].concat()));
         let remedy = "--set trunks.sip.transport=t38 --set trunks.sip.redundancy=3";
+        // The loss is the reason for a confirmed change, or else the bottleneck.
+        let reasons = ["against its packet loss", "packet loss on trunk sip drops calls"];
         assert!(
-            output.contains("packet loss on trunk sip drops calls") && output.contains(remedy),
+            reasons.iter().any(|reason| output.contains(reason)) && output.contains(remedy),
             "{output}"
         );
         assert_eq!(dir.run(plan.into_iter().chain(remedy.split(' '))).code, 0);

@@ -7,7 +7,7 @@ use regex_lite::Regex;
 use super::assert_mentions;
 use super::page::{number, page, rows};
 use crate::cli::TestDir;
-use crate::support::durations::leading_value;
+
 use crate::support::size::quick_or_full;
 
 /// A busy server whose modem fails in about one run of five.
@@ -51,9 +51,10 @@ fn causes_add_up_to_a_recount_of_the_faxes() {
         let counted: f64 = causes.iter().map(|row| number(row, "mean")).sum();
         assert!((counted - per_run).abs() < 0.01, "{policy}");
         let mean_time = seconds.iter().sum::<f64>() / seconds.len() as f64;
-        let chart = fs::read_to_string(dir.path("study/charts/time-spent.svg")).unwrap();
-        let is_total = |charted: f64| (charted - mean_time).abs() < 0.01 * mean_time;
-        assert!(chart.lines().filter_map(leading_value).any(is_total), "{policy}: {mean_time}");
+        let mut parts = rows(&dir, "study/charts/time-spent.csv");
+        parts.retain(|row| row["group"] == policy);
+        let charted: f64 = parts.iter().map(|row| number(row, "value")).sum();
+        assert!((charted - mean_time).abs() < 0.01 * mean_time, "{policy}: {charted}, {mean_time}");
     }
 }
 
