@@ -115,21 +115,22 @@ impl FailoverAnswer<'_> {
         }
     }
 
-    /// Returns the worst cases of the first policy, and of any proposed design.
+    /// Returns the first policy, and any proposed design beside it.
+    fn designs(&self) -> WorstCases<'_> {
+        let main = self.findings.main();
+        let columns = match self.decision.and_then(|decision| decision.proposal.changed_outcome()) {
+            Some(changed) => vec![
+                Column { heading: "now", design: main },
+                Column { heading: "after the changes", design: changed },
+            ],
+            None => vec![Column { heading: "", design: main }],
+        };
+        WorstCases { columns }
+    }
+
     fn worst_cases(&self) -> Table {
         let findings = self.findings;
-        let main = findings.main();
-        let changed = self.decision.and_then(|decision| decision.proposal.changed_outcome());
-        let mut table = match changed {
-            Some(changed) => WorstCases {
-                columns: vec![
-                    Column { heading: "now", design: main },
-                    Column { heading: "after the changes", design: changed },
-                ],
-            }
-            .of_proposal(),
-            None => WorstCases { columns: vec![Column { heading: "", design: main }] }.of_site(),
-        };
+        let mut table = self.designs().of_site();
         for (label, value) in findings.year.iter().flat_map(year::main_facts) {
             table.push_fact(label, value);
         }
@@ -166,6 +167,10 @@ impl FailoverAnswer<'_> {
     fn add_details(&self, report: &mut Report, accounts: &[OutageComparison<'_>]) {
         let findings = self.findings;
         let main = findings.main();
+        let designs = self.designs();
+        if designs.columns.len() > 1 {
+            report.add_details("Now and after the changes", [designs.of_proposal()]);
+        }
         let mut title = "All failures".to_owned();
         if let Some(comparison) = self.comparison {
             report.add_details("Each failure under each alternative", [comparison.all_failures()]);

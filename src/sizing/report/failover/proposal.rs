@@ -34,7 +34,7 @@ pub(super) fn add_to(report: &mut Report, findings: &FailoverFindings, decision:
         proposal.design.changes.iter().filter_map(changes::describe_condition).collect();
     conditions.dedup();
     let mut sentences = [added_harms(findings, proposal), open_risks(findings, proposal)].concat();
-    sentences.extend(proposal.changed_outcome().and_then(describe_lost_faxes));
+
     sentences.extend(policy_note(proposal));
     sentences.extend(conditions.into_iter().map(str::to_owned));
     sentences.extend(describe_existing_carriers(proposal));

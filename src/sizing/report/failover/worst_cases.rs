@@ -41,10 +41,10 @@ pub(super) struct WorstCases<'a> {
 }
 
 impl WorstCases<'_> {
-    /// Returns what the table of a site's failures does not show.
+    /// Returns what the tables of a site's failures and of the steps of a proposal do not show.
     pub(super) fn of_site(&self) -> Table {
         let mut table = self.empty_table();
-        table.text_columns = vec![1];
+        table.text_columns = (1..=self.columns.len()).collect();
         self.push_single_points(&mut table);
         self.push_harms(&mut table, &[LOST]);
         table
