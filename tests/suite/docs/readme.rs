@@ -301,8 +301,7 @@ fn published_study_of_routing_methods() {
 
 /// Documented commands that are skipped here because other tests run them, in full or in a
 /// shortened form.
-const TESTED_ELSEWHERE: [&str; 5] = [
-    "faxsim compare packet-loss.toml",
+const TESTED_ELSEWHERE: [&str; 4] = [
     "faxsim new playground.html --playground",
     "faxsim mutants",
     "faxsim test tests/scenarios/reference",

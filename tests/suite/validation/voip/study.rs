@@ -1,4 +1,4 @@
-//! The plot and the table of the packet loss study in `docs/sizing.md`.
+//! The plot and the table of the packet loss study in `reports/packet-loss.md`.
 
 use std::fmt::Write as _;
 
@@ -111,6 +111,6 @@ mod before_release {
             let (_, failed) = failed.iter().find(|(loss, _)| (loss - 1.0).abs() < 1e-9).unwrap();
             writeln!(table, "| {label} | {answer} | {failed:.0} |").unwrap();
         }
-        doc_figures::check_section("docs/sizing.md", "packet-loss", &table);
+        doc_figures::check_section("reports/packet-loss.md", "packet-loss", &table);
     }
 }
