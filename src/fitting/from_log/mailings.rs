@@ -157,7 +157,7 @@ impl LoggedArrivals<'_> {
             let regular_rate = regular_rates[hour_of(start)];
             let regular = regular_rate * duration as f64 / HOUR_SECS as f64;
             // A peak hour can itself have twice the usual rate.
-            if !has_queued && rush.len() as f64 - RATE_FACTOR * regular < MIN_EXCESS {
+            if rush.len() as f64 - RATE_FACTOR * regular < MIN_EXCESS {
                 continue;
             }
             let size = (rush.len() as f64 - regular).round().max(2.0) as usize;
