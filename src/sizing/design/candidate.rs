@@ -287,8 +287,8 @@ impl Candidate {
         start
     }
 
-    /// Returns this candidate with `margin` more in each reservation, and on each part that has grown or has a
-    /// reservation. If there is no such part, all grow.
+    /// Returns this candidate with `margin` more on each part that has grown or has a reservation. If there is no such
+    /// part, all grow. Reservations take half of that, and the first line, since either direction may lack it.
     pub(super) fn with_margin(&self, site: &Site, margin: u32) -> Self {
         let mut groups = self.structure.groups.clone();
         groups.retain(|group| self.size_of(group) > group.owned || self.reserved_on(group) > 0);
@@ -296,7 +296,7 @@ impl Candidate {
         for group in if groups.is_empty() { &self.structure.groups } else { &groups } {
             grown = grown.resized(slice::from_ref(group), self.size_of(group) + margin);
         }
-        grown.with_structure(&self.with_raised_reservations(site, margin))
+        grown.with_structure(&self.with_raised_reservations(site, margin.div_ceil(2)))
     }
 
     /// Returns the structure of this candidate with `step` more lines or channels in each reservation.

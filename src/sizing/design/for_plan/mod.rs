@@ -121,13 +121,32 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         let SizedDesign { design, outlook } = self.size(&structure, &structure.groups)?;
         if outlook == Outlook::Promising {
             for margin in [0].into_iter().chain(Candidate::MARGINS) {
-                let set = options(&design.with_margin(&self.site, margin));
-                if self.judge.confirm(&set)? {
-                    return Ok(set);
+                let larger = design.with_margin(&self.site, margin);
+                if self.judge.confirm(&options(&larger))? {
+                    return Ok(options(&self.without_needless_margins(larger, &design)?));
                 }
             }
         }
         Ok(options(&design))
+    }
+
+    /// Returns the `confirmed` design with the `screened` size for each group that full runs show to be enough with that.
+    fn without_needless_margins(
+        &mut self,
+        confirmed: Candidate,
+        screened: &Candidate,
+    ) -> Result<Candidate, J::Error> {
+        let mut current = confirmed;
+        for group in &screened.structure.groups {
+            let size = screened.size_of(group);
+            if size < current.size_of(group) && !self.judge.is_budget_spent() {
+                let smaller = current.resized(slice::from_ref(group), size);
+                if self.judge.confirm(&options(&smaller))? {
+                    current = smaller;
+                }
+            }
+        }
+        Ok(current)
     }
 
     /// Returns the options that leave a sufficient site with as few channels, or else lines, as were found to be enough.
