@@ -417,13 +417,18 @@ impl<'s> Trial<'s> {
     ) -> Result<TargetVerdict, E> {
         if self.situation.excerpts.is_some() {
             self.extend_all(self.evaluator.judge().first_checkpoint(), source, purpose)?;
-            let mut runs = (0..self.cases.len()).flat_map(|case| self.evaluator.runs(case));
-            if runs.any(|run| run.longest_line_wait >= LONG_LINE_WAIT) {
+            if self.has_long_line_wait() {
                 self.evaluator.use_excerpts(None);
             }
         }
         let (evaluator, mut runs) = self.connect(source);
         evaluator.decide_within(most, (&mut runs, purpose))
+    }
+
+    /// Returns whether the runs so far have a backlog that may have built up for longer than an excerpt lasts.
+    fn has_long_line_wait(&self) -> bool {
+        let mut runs = (0..self.cases.len()).flat_map(|case| self.evaluator.with_runs().runs(case));
+        runs.any(|run| run.longest_line_wait >= LONG_LINE_WAIT)
     }
 
     /// Decides all `trials`, by the same runs as in a search. The next runs of all undecided cases are made in one
@@ -474,7 +479,9 @@ impl<'s> Trial<'s> {
             self.evaluator.has_unscreened_window() || self.evaluator.judge().limit().is_fixed;
         let (evaluator, mut runs) = self.connect(source);
         match (evaluator.screen((&mut runs, purpose))?, pass) {
-            (Some(TargetVerdict::Undecided), Pass::Confirm) if may_miss_elsewhere => {
+            (Some(TargetVerdict::Undecided), Pass::Confirm)
+                if may_miss_elsewhere || self.has_long_line_wait() =>
+            {
                 return self.decide(source, purpose);
             }
             (Some(verdict @ (TargetVerdict::No | TargetVerdict::Undecided)), _) => {
@@ -482,7 +489,7 @@ impl<'s> Trial<'s> {
             }
             (_, Pass::Confirm) => return self.decide(source, purpose),
             (None, Pass::Locate) => {
-                let count = LOCATING_RUNS.min(evaluator.judge().first_checkpoint());
+                let count = LOCATING_RUNS.min(self.evaluator.judge().first_checkpoint());
                 self.extend_all(count, source, purpose)?;
             }
             (Some(TargetVerdict::Yes), Pass::Locate) => {}
