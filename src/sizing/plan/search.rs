@@ -226,7 +226,9 @@ impl<'a> PlanSearch<'a> {
         let candidates = self.candidates();
         let has_answer = plan.verdict() == TargetVerdict::Yes;
         let largest = match &plan.sizes.largest {
-            Some(choice) if !has_answer => choice.set.clone(),
+            Some(choice) if !has_answer && choice.verdict == TargetVerdict::No => {
+                choice.set.clone()
+            }
             _ => candidates.options(&candidates.largest()),
         };
         let mut unmet = Vec::new();

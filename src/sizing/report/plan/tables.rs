@@ -185,8 +185,15 @@ pub(super) fn choices(plan: &Plan, choices: &[Choice]) -> Table {
     };
     for choice in choices {
         let count = |count: u32| if count == 0 { String::new() } else { count.to_string() };
-        let result = TargetResult::worst(&choice.targets).and_then(TargetResult::rounded_result);
-        let word = if choice.verdict == TargetVerdict::Yes { "met" } else { "not tried in full" };
+        // The verdict may follow from another size, in a row in which this one was not tried.
+        let worst =
+            TargetResult::worst(&choice.targets).filter(|result| result.verdict == choice.verdict);
+        let result = worst.and_then(TargetResult::rounded_result);
+        let word = match choice.verdict {
+            TargetVerdict::Yes => "met",
+            TargetVerdict::No => "missed",
+            TargetVerdict::Undecided => "inconclusive",
+        };
         table.push([
             names::choice(plan, choice).into(),
             count(choice.equipment.lines).into(),

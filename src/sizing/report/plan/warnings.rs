@@ -31,19 +31,21 @@ pub(crate) fn warnings(plan: &Plan) -> Vec<String> {
         warnings
             .extend(assessment.fault_warning.clone().filter(|warning| !warnings.contains(warning)));
     }
-    if let Some(choice) = plan.sizes.enough.first()
-        && plan.design.is_none()
-    {
-        for spot in &choice.blind_spots {
-            if known.iter().all(|other| {
-                other.metric != spot.metric || spot.fraction > other.fraction + MIN_WIDENING
-            }) {
-                warnings.push(describe_blind_spot(
-                    plan,
-                    spot,
-                    &format!("with only {}", names::choice(plan, choice)),
-                ));
-                known.push(spot);
+    // The answer names the inconclusive sizes too.
+    let smaller = plan.sizes.enough.first().into_iter().chain(plan.sizes.undecided.first());
+    if plan.design.is_none() {
+        for choice in smaller {
+            for spot in &choice.blind_spots {
+                if known.iter().all(|other| {
+                    other.metric != spot.metric || spot.fraction > other.fraction + MIN_WIDENING
+                }) {
+                    warnings.push(describe_blind_spot(
+                        plan,
+                        spot,
+                        &format!("with only {}", names::choice(plan, choice)),
+                    ));
+                    known.push(spot);
+                }
             }
         }
     }
