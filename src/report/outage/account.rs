@@ -15,7 +15,8 @@ use crate::report::model::{INDENT, Table};
 pub(crate) const MAX_ACCOUNTS: usize = 10;
 /// The most servers that a row names.
 const MAX_SERVERS: usize = 3;
-const HEADINGS: [&str; 6] = ["", "faxes", "delivered", "not", "last at", "sent or received by"];
+const HEADINGS: [&str; 6] =
+    ["", "faxes", "delivered", "undelivered", "last at", "sent or received by"];
 const DAY_SECONDS: u64 = 86_400;
 
 /// A line of an account.

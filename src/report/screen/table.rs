@@ -70,7 +70,8 @@ impl Table {
         let table = self.without_empty_columns().with_bars();
         let mut widths = table.narrow_widths();
         for &column in &table.text_columns {
-            widths[column] = widths[column].min(3 * MIN_WRAPPED_WIDTH);
+            widths[column] =
+                widths[column].min(table.unsplit_width(column).max(3 * MIN_WRAPPED_WIDTH));
         }
         let rows = table.lay_out_unsplit(width.max(total(&widths)));
         [wrap(&self.caption, width), rows, note_lines(&self.notes, width)].concat()
@@ -84,11 +85,12 @@ impl Table {
     /// Lays out the rows, and wraps only columns of words to make them fit.
     fn lay_out_unsplit(&self, width: usize) -> Vec<String> {
         let mut widths = self.narrow_widths();
-        while total(&widths) > width
-            && let Some(&widest) = self.text_columns.iter().max_by_key(|&&column| widths[column])
-            && widths[widest] > MIN_WRAPPED_WIDTH
-        {
-            widths[widest] -= 1;
+        for longest_word in [usize::MAX, MIN_WRAPPED_WIDTH] {
+            let mut least = widths.clone();
+            for &column in &self.text_columns {
+                least[column] = self.unsplit_width(column).min(longest_word);
+            }
+            narrow(&mut widths, &least, width);
         }
         self.lines(&self.widen_for_headings(widths, width), width)
     }
@@ -142,11 +144,7 @@ impl Table {
             let least: Vec<_> = (0..widths.len())
                 .map(|column| self.unsplit_width(column).min(longest_word))
                 .collect();
-            while total(&widths) > width {
-                let columns = widths.iter_mut().zip(&least).filter(|(own, least)| **own > **least);
-                let Some(widest) = columns.map(|(own, _)| own).max() else { break };
-                *widest -= 1;
-            }
+            narrow(&mut widths, &least, width);
         }
         if total(&widths) > width {
             return widths;
@@ -251,6 +249,15 @@ fn note_lines(notes: &[String], width: usize) -> Vec<String> {
         }
     }
     lines
+}
+
+/// Narrows the widest columns until all fit into `width`, but none below its `least`.
+fn narrow(widths: &mut [usize], least: &[usize], width: usize) {
+    while total(widths) > width {
+        let columns = widths.iter_mut().zip(least).filter(|(own, least)| **own > **least);
+        let Some(widest) = columns.map(|(own, _)| own).max() else { break };
+        *widest -= 1;
+    }
 }
 
 fn total(widths: &[usize]) -> usize {

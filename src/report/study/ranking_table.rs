@@ -13,6 +13,7 @@ const MAX_COLUMNS: usize = 4;
 const MAX_ROWS: usize = 10;
 const LEVEL_MARK: &str = "=";
 const UNSURE_MARK: &str = "?";
+const BOUND_MARK: &str = "≥";
 
 pub(super) fn of(study: &RankedStudy<'_>, ranking: &Ranking) -> Table {
     let layout = RankingTable { study, ranking, members: ranking.order(study.table) };
@@ -134,8 +135,10 @@ impl RankingTable<'_> {
         }
         if !study.context.outages.is_empty() {
             for figure in [OutageFigure::ServiceBackAfter, OutageFigure::BacklogGoneAfter] {
-                let cells =
-                    members.iter().map(|&member| study.format_outage(member, figure).into());
+                // The words would take a second line in each row.
+                let cells = members.iter().map(|&member| {
+                    study.format_outage(member, figure).replace("at least", BOUND_MARK).into()
+                });
                 columns.push((comparison::label(figure).to_owned(), cells.collect()));
             }
         }
@@ -157,6 +160,9 @@ impl RankingTable<'_> {
             if shown.iter().any(|&index| self.place(index).ends_with(mark)) {
                 table.notes.push(format!("{mark} {meaning}"));
             }
+        }
+        if table.contains(BOUND_MARK) {
+            table.notes.push(format!("{BOUND_MARK} at least"));
         }
         table.note_hidden_rows(members.len() - shown.len());
         table
