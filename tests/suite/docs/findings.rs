@@ -36,8 +36,12 @@ mod before_release {
             assert_eq!(rejected["difference"]["verdict"], "better", "{load}");
         }
         // At twice the load, outgoing faxes give this gain up to the callers.
-        let delivery_p95 = row_for("hardened", "load=1.0", "outgoing.delivery_time.p95");
-        assert_eq!(delivery_p95["difference"]["verdict"], "better");
+        let [shared, alone] = ["hardened", "conventional"]
+            .map(|policy| row_for(policy, "load=1.0", "outgoing.delivery_time.p95"));
+        assert!(
+            shared["interval"][1].as_f64().unwrap() < alone["interval"][0].as_f64().unwrap(),
+            "{shared}, {alone}"
+        );
         let ideal = row_for("ideal-pool", "load=2.0", "rejected");
         let hardened = row_for("hardened", "load=2.0", "rejected");
         assert!(

@@ -40,7 +40,7 @@ fn short_help_fits_one_screen_and_has_two_examples() {
 }
 
 /// A file that examples name, and a script that makes it.
-const INPUTS: [(&str, &str); 11] = [
+const INPUTS: [(&str, &str); 12] = [
     ("old.toml", "faxsim new old.toml; faxsim new new.toml"),
     ("plan site.toml", "faxsim new site.toml --servers 2 --lines 4 --faxes 200/day"),
     ("failover site.toml", "faxsim new site.toml"),
@@ -48,6 +48,10 @@ const INPUTS: [(&str, &str); 11] = [
     ("node.py", "faxsim new p --protocol ring --language python; cp p/node.py ."),
     ("--against main", "git init -qb main && git add . && git commit -qm Start"),
     ("--policies", "printf '[policies.mine]\\nhighest = \"idle_lines\"\\n' >> office.toml"),
+    (
+        "faxsim plot",
+        "faxsim new m.toml --example failed-modem; faxsim compare m.toml --policy patent,hardened --vary load=1,2 --replications 2 --out study",
+    ),
     ("faxsim merge", "faxsim compare office.toml --replications 2 --out study"),
     (
         "27.log",

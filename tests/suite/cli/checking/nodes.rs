@@ -619,6 +619,7 @@ fn commands_of_a_new_python_project_work() {
     fs::write(dir.path("mine/office.toml"), scenario).unwrap();
     let exit_code = |command: &str| {
         let command = command
+            .replace("origin/$GITHUB_BASE_REF", "main")
             .replace("--runs 100", "--runs 5")
             .replace("--replications 200", "--replications 4");
         let mut words = Vec::new();

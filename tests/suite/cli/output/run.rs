@@ -43,7 +43,7 @@ fn missed_calls_of_a_trunk_are_those_of_callers() {
          traffic = [{ at = ['1 min', '3 min', '4 min'] }, \
          { from = 'remote', at = ['5 min'], redials = 0 }]\n",
     );
-    assert_eq!(observe(&dir, "office.toml")["metrics"]["sip.not_carried"], 3);
+    assert_eq!(observe(&dir, "office.toml")["metrics"]["sip.not_carried"], 3.0);
     let text = dir.faxsim("run office.toml").expect_success();
     let row = text.lines().find(|line| line.starts_with("sip ")).expect(&text);
     assert_eq!(numbers(row).last(), Some(&1.0), "{text}");

@@ -52,7 +52,7 @@ fn causes_add_up_to_a_recount_of_the_faxes() {
         assert!((counted - per_run).abs() < 0.01, "{policy}");
         let mean_time = seconds.iter().sum::<f64>() / seconds.len() as f64;
         let mut parts = rows(&dir, "study/charts/time-spent.csv");
-        parts.retain(|row| row["group"] == policy);
+        parts.retain(|row| row["group"] == policy && row["series"] != "total");
         let charted: f64 = parts.iter().map(|row| number(row, "value")).sum();
         assert!((charted - mean_time).abs() < 0.01 * mean_time, "{policy}: {charted}, {mean_time}");
     }

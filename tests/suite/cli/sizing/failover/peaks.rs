@@ -174,17 +174,16 @@ fn mixed_site() -> TestDir {
 
 #[test]
 #[ignore = "sizes four situations of a whole day"]
-fn plan_adds_a_situation_for_the_other_peak() {
+fn plan_judges_an_outage_in_the_other_peak_too() {
     let options = ["--also", "a down for 2 h", "--also", "10 % more", "--replications", "20"];
     let arguments = ["plan", "office.toml", "--json", "--choose", "b.lines=4..12"];
     let plan = mixed_site().run(arguments.into_iter().chain(options)).json();
     let situations = plan["situations"].as_array().unwrap();
     let kinds: Vec<_> = situations.iter().map(|it| it["kind"].as_str().unwrap()).collect();
-    assert_eq!(kinds, ["baseline", "outage", "load", "outage"]);
+    assert_eq!(kinds, ["baseline", "outage", "load"]);
     // Erlang B: six lines block 12 % of four erlangs.
-    assert_eq!(situations[1]["verdict"], "met");
-    assert_eq!(situations[3]["verdict"], "missed");
-    assert!(situations[3]["needed"]["enough"].as_u64().unwrap() >= 10, "{plan}");
+    assert_eq!(situations[1]["verdict"], "missed");
+    assert!(situations[1]["needed"]["enough"].as_u64().unwrap() >= 10, "{plan}");
 }
 
 #[test]

@@ -300,7 +300,9 @@ fn plan_blames_the_working_servers_only_if_their_lines_help() {
             .json();
         let situation = &plan["situations"][1];
         assert_eq!(situation["verdict"], "missed");
-        assert_ne!(situation["remedy"]["limit"].as_str().unwrap(), "lines", "{situation}");
+        // More lines on the failed server would send its invoices sooner after the repair.
+        let remedy = &situation["remedy"];
+        assert!(remedy["limit"].is_string() && !remedy.to_string().contains("quay"), "{situation}");
     }
 }
 

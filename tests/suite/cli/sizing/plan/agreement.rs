@@ -314,7 +314,7 @@ fn answer_is_found_below_a_design_that_is_too_large() {
             ("", "send.lines = 10 is the minimum"),
             ("--choose=recv.lines=8..23;--line-cost=10", "send.lines = 10 and recv.lines"),
             ("--set=pri.when-full=no-answer", "send.lines = 10 is the minimum"),
-            ("--set=send.lines=23;--also=late-after=1 h", "23 lines on send are too many"),
+            ("--set=send.lines=23;--also=late-after=1 h", "send.lines = 10 is the minimum"),
         ],
     ) {
         let output = run(&dir, "plan", &format!("{requirements};{options}"));

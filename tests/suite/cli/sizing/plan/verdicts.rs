@@ -255,10 +255,10 @@ fn no_size_makes_up_for_dropped_callers_who_do_not_redial() {
         "--set=faults=[{ part = 'fax1', at = '1 h', repair-after = '10 min' }]",
     ] {
         let text = run(&dir, "plan", &format!("{outage};{runs}")).stdout;
-        assert!(
-            text.contains("no number of lines") && text.contains("callers who give up"),
-            "{text}"
-        );
+        assert!(text.contains("no number of lines") && text.contains("none helps"), "{text}");
+        let plan = json(&dir, "plan", &format!("{outage};{runs}"));
+        let counts = &plan["situations"].as_array().unwrap().last().unwrap()["counts"];
+        assert!(counts["callers_gave_up"].as_f64() > Some(1.0), "{counts}");
         let text =
             run(&dir, "plan", &format!("{outage};{runs};--set=in.redials=3")).expect_success();
         assert!(text.starts_with("12 lines per server are enough"), "{text}");
