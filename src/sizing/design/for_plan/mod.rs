@@ -123,27 +123,26 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
             for margin in [0].into_iter().chain(Candidate::MARGINS) {
                 let larger = design.with_margin(&self.site, margin);
                 if self.judge.confirm(&options(&larger))? {
-                    return Ok(options(&self.without_needless_margins(larger, &design)?));
+                    return Ok(options(&self.trim(larger)?));
                 }
             }
         }
         Ok(options(&design))
     }
 
-    /// Returns the `confirmed` design with the `screened` size for each group that full runs show to be enough with that.
-    fn without_needless_margins(
-        &mut self,
-        confirmed: Candidate,
-        screened: &Candidate,
-    ) -> Result<Candidate, J::Error> {
+    /// Lowers each group of a `confirmed` design for as long as short runs leave hope, and full runs confirm that.
+    fn trim(&mut self, confirmed: Candidate) -> Result<Candidate, J::Error> {
         let mut current = confirmed;
-        for group in &screened.structure.groups {
-            let size = screened.size_of(group);
-            if size < current.size_of(group) && !self.judge.is_budget_spent() {
-                let smaller = current.resized(slice::from_ref(group), size);
-                if self.judge.confirm(&options(&smaller))? {
-                    current = smaller;
+        for group in &Rc::clone(&current.structure).groups {
+            while current.size_of(group) > group.least && !self.judge.is_budget_spent() {
+                let smaller =
+                    current.resized(slice::from_ref(group), group.below(current.size_of(group)));
+                if self.fit_with_slack(&smaller, Some(0.0))? != Fit::Enough
+                    || !self.judge.confirm(&options(&smaller))?
+                {
+                    break;
                 }
+                current = smaller;
             }
         }
         Ok(current)
