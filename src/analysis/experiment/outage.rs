@@ -129,6 +129,7 @@ mod tests {
 
     use super::*;
     use crate::analysis::experiment::design::run_scenario;
+    use crate::record::MetricValue;
     use crate::scenario::{Overrides, parse};
     use crate::tests::size::quick_or_full;
 
@@ -159,13 +160,14 @@ mod tests {
             let appended =
                 load(&(text.clone() + &outage.fault_tables(&loaded.scenario)), Vec::new());
             let replaced = load(&text, outage.replacing_options(&loaded.scenario));
+            // The members of a group fail in one event, or in one each. In a file, each has an outage of its own.
+            let is_compared = |it: &MetricValue| {
+                it.name != "events" && (name != "fax" || it.name != "outage.count")
+            };
             let [unchanged, added, appended, replaced] =
                 [loaded.scenario, added, appended.scenario, replaced.scenario]
                     .map(|it| run_scenario(&it, &mut || true).unwrap().values())
-                    // The members of a group fail in one event, or in one each.
-                    .map(|values| {
-                        values.into_iter().filter(|it| it.name != "events").collect::<Vec<_>>()
-                    });
+                    .map(|values| values.into_iter().filter(is_compared).collect::<Vec<_>>());
             assert!(added != unchanged, "{policy}: {outage:?}");
             for other in [appended, replaced] {
                 let differences: Vec<_> =
