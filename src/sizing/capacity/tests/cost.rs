@@ -1,8 +1,10 @@
 //! Checks how much a plan simulates, in faxes, so that the tests need no clock.
 
 use std::cell::Cell;
+use std::collections::BTreeSet;
 
 use super::{SizedSite, bounds, simulate};
+use crate::analysis::experiment::run_source::KeyedRun as _;
 use crate::sizing::capacity::RunSpec;
 use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::results::capacity::PlanningInput;
@@ -16,14 +18,17 @@ fn plan_with_cost(text: &str, targets: &[&str]) -> (Row, [f64; 2]) {
     let limit = RunLimit::new(None, scenario);
     let faxes_per_run = scenario.simulated_faxes();
     let cost = Cell::new(0.0);
+    // The store makes each run once, however often a search asks for it.
+    let mut known_runs = BTreeSet::new();
     let mut source = |purpose: &str, batch: &[RunSpec<'_>]| {
-        let faxes: f64 = batch.iter().map(|run| run.scenario.simulated_faxes()).sum();
+        let new_runs = batch.iter().filter(|run| known_runs.insert((run.case_key(), run.seed())));
+        let faxes: f64 = new_runs.map(|run| run.scenario.simulated_faxes()).sum();
         cost.set(cost.get() + faxes / faxes_per_run);
         simulate(purpose, batch)
     };
     let mut judge = site.judge(limit, &mut source);
     judge.assess(&[], &[site.condition()], "").unwrap();
-    let verdict_cost = cost.replace(0.0);
+    let verdict_cost = cost.get();
     let mut row = site.size(&mut judge);
     row.headroom = judge
         .headroom(&row, &[PlanningInput::Faxes, PlanningInput::Pages, PlanningInput::CallTime])
