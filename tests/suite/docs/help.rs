@@ -74,7 +74,7 @@ const SUBSTITUTIONS: [(&str, &str); 9] = [
     ("--sweep", "--sweep --set length=1min --set 'traffic=[{at=\"1 s\",documents=\"letter\"}]'"),
     ("~/.local/share/bash-completion/completions/", ""),
     ("~/.config/fish/completions/", ""),
-    ("$PROFILE", "profile"),
+    ("| Out-String | Invoke-Expression", ""),
 ];
 
 #[test]

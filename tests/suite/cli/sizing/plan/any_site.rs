@@ -148,7 +148,9 @@ fn two_laboratories_get_lines_for_each_and_their_cost() {
     assert_eq!(design["values"], json!({ "north.lines": "11", "south.lines": "8" }));
     assert_eq!((&plan["designs"]["current_cost"], &design["cost"]), (&json!(636.0), &json!(832.0)));
     dir.faxsim("plan office.toml --report page").expect_success();
-    assert!(super::read_page(&dir, "page").contains("servers.north.lines=11"));
+    assert!(super::read_page(&dir, "page").contains("11 lines on north and 8 lines on south"));
+    // A shared number lets the callers of both use the same spare lines.
+    assert!(plan["design"]["lines"].as_u64().unwrap() < 11 + 8, "{plan:#}");
 }
 
 #[test]
