@@ -57,6 +57,8 @@ fn scripts_and_their_arguments_exist() {
                     1,
                     "{words:?}"
                 );
+            } else if words[0] == "reports/regenerate" {
+                assert!(tests.contains(&format!("::published_{argument}")), "{words:?}");
             } else {
                 let mut groups = full.split(['(', ')', ' ', '\n']);
                 assert!(
