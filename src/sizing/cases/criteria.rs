@@ -6,7 +6,7 @@ use super::evaluation::has_uneven_runs;
 use crate::analysis::experiment::target_windows::{TargetWindows, is_diluted_by_time};
 use crate::base::statistics::estimate::{Estimate, Observation, PooledSample};
 use crate::base::statistics::percentile::PooledPercentile;
-use crate::base::units::Span;
+use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::metrics::Subject;
 use crate::record::metrics::{self, is_clear_majority, needs_deliveries};
@@ -25,6 +25,9 @@ const HOUR: Span = Span::from_secs(3_600);
 const MAX_OUTAGES: usize = 32;
 
 const LARGE_BATCH: f64 = 50.0;
+
+/// So many faxes keep the outgoing line of a small server busy for a quarter of an hour.
+const COMPETING_BATCH: f64 = 10.0;
 
 /// The service targets for capacity planning. They hold over the whole run. Fractions and times also hold
 /// in each peak hour, and during the scenario's scheduled outages.
@@ -108,6 +111,9 @@ pub(crate) struct TargetCheck {
     pub(crate) is_of_repair: bool,
     /// Whether the target has over twice the faxes in another hour, or in the same outage at another time.
     pub(crate) is_minor: bool,
+    /// Whether it counts calls that compete with a batch which is due when the outage begins. A batch takes every
+    /// line that it may, so even a few callers can miss their target.
+    pub(crate) is_beside_batch: bool,
     /// Whether it has only the faxes of one source, which schedules at least [`LARGE_BATCH`] at once.
     pub(crate) is_of_large_batch: bool,
     /// If the check has only faxes from before its outage, the probe for those that were still under way.
@@ -277,6 +283,8 @@ impl Criteria {
             targets.highest_loads.get(target).map_or(own_highest, |&load| load.max(own_highest));
         let check = self.add_check(target, metrics::without_busy_hour(&metric), Some(window));
         check.is_minor = is_diluted && highest > 2.0 * load;
+        check.is_beside_batch =
+            load > 0.0 && metrics::is_about_calls(&metric) && is_batch_due(scenario, outage.from);
         check.unfinished_probe = unfinished_probe;
     }
 
@@ -319,6 +327,21 @@ impl Criteria {
                 });
         }
         self.mark_minor_hours(scenario);
+    }
+
+    /// Returns the targets that have a check [beside a batch](TargetCheck::is_beside_batch).
+    pub(crate) fn targets_beside_batch(&self) -> Vec<usize> {
+        let checks = self.checks.iter().filter(|check| check.is_beside_batch);
+        let mut targets: Vec<_> = checks.map(|check| check.target).collect();
+        targets.dedup();
+        targets
+    }
+
+    /// Lets no check of `target` be minor.
+    pub(crate) fn count_minor_hours_in_full(&mut self, target: usize) {
+        for check in self.checks.iter_mut().filter(|check| check.target == target) {
+            check.is_minor = false;
+        }
     }
 
     /// Makes the check of an hour minor if its target has over twice the faxes in another.
@@ -382,6 +405,7 @@ impl Criteria {
             lower_bound_probe,
             is_of_repair: false,
             is_minor: false,
+            is_beside_batch: false,
             is_of_large_batch: false,
             unfinished_probe: None,
         })
@@ -537,4 +561,12 @@ impl Criteria {
     pub(crate) fn checks_of(&self, target: usize) -> impl Iterator<Item = usize> + Clone {
         (0..self.checks.len()).filter(move |&check| self.checks[check].target == target)
     }
+}
+
+/// Returns whether a batch becomes due at `time`. A steady flow has as many faxes in the second after.
+fn is_batch_due(scenario: &Scenario, time: Time) -> bool {
+    const SECOND: Span = Span::from_secs(1);
+    let [due, due_next] = [time, time + SECOND]
+        .map(|from| scenario.faxes_due_in(Window { from, until: from + SECOND }));
+    due - due_next >= COMPETING_BATCH
 }

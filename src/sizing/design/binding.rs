@@ -19,8 +19,21 @@ pub(super) struct Case {
 pub(super) enum Trial {
     /// Those of screening, at the outage time with this index.
     Screening(usize),
+    /// The same, but the quiet hours of a target count in full. Screening otherwise takes their few misses
+    /// for noise.
+    QuietScreening { time: usize, target: usize },
     /// Those of confirmation at its worst time, because they have contradicted the screening.
     Confirmation,
+}
+
+impl Trial {
+    /// Returns the index of the outage time, if screening judges the case.
+    pub(super) const fn time(self) -> Option<usize> {
+        match self {
+            Self::Screening(time) | Self::QuietScreening { time, .. } => Some(time),
+            Self::Confirmation => None,
+        }
+    }
 }
 
 impl Case {

@@ -103,6 +103,13 @@ impl Search<'_, '_> {
                 keep_worse_results(&mut worst_results, results);
                 judged.push(index);
             }
+            for (case, pilot) in cases.iter().zip(&pilots) {
+                for &target in &pilot.targets_beside_batch {
+                    if !missed.contains(case) {
+                        missed.extend(self.missed_in_quiet_hours(design, case, target)?);
+                    }
+                }
+            }
         }
         Ok(missed)
     }
@@ -157,7 +164,8 @@ impl Search<'_, '_> {
     }
 
     /// Returns the case that will keep other designs from missing `target` as `design` has in confirmation.
-    /// That is the `screened` one, unless screening has overlooked the miss.
+    /// That is the `screened` one, unless screening has overlooked the miss. Only if it does so even with the quiet
+    /// hours counted in full do later candidates need the many runs of confirmation.
     fn case_to_bind(
         &mut self,
         design: &Candidate,
@@ -169,13 +177,38 @@ impl Search<'_, '_> {
             let results = self.screen(design, &case, Effort::Verdict)?.results;
             let is_new = !self.binding.of(&design.structure).contains(&case);
             let ample = Candidate::new(&design.structure, self.ample_size);
-            if is_new && !is_met(&results[target])
-                || self.unmet(&ample, &case)?.iter().any(|(other, _)| *other == target)
-            {
+            if is_new && !is_met(&results[target]) || self.misses(&ample, &case, target)? {
                 return Ok(Some(case));
+            }
+            if let Some(quiet) = self.missed_in_quiet_hours(design, &case, target)? {
+                return Ok(Some(quiet));
             }
         }
         let confirmed = Case { failure: failure.cloned(), trial: Trial::Confirmation };
         Ok((self.binding.confirmation_count() < MAX_CONTRADICTIONS).then_some(confirmed))
+    }
+
+    /// Returns `case` with the quiet hours of `target` counted in full, if `design` misses that and it is not yet
+    /// binding.
+    fn missed_in_quiet_hours(
+        &mut self,
+        design: &Candidate,
+        case: &Case,
+        target: usize,
+    ) -> Result<Option<Case>, SearchError> {
+        let Some(time) = case.trial.time() else { return Ok(None) };
+        let trial = Trial::QuietScreening { time, target };
+        let quiet = Case { failure: case.failure.clone(), trial };
+        let is_new = !self.binding.of(&design.structure).contains(&quiet);
+        Ok((is_new && self.misses(design, &quiet, target)?).then_some(quiet))
+    }
+
+    fn misses(
+        &mut self,
+        design: &Candidate,
+        case: &Case,
+        target: usize,
+    ) -> Result<bool, SearchError> {
+        Ok(self.unmet(design, case)?.iter().any(|(other, _)| *other == target))
     }
 }

@@ -1,6 +1,8 @@
 //! Judges a candidate in one case from short runs, whose seeds confirmation never uses. All candidates get
 //! the same seeds, and a result that is plain gets no further runs.
 
+use std::borrow::Cow;
+
 use super::SearchError;
 use super::binding::{Case, Trial};
 use super::candidate::Candidate;
@@ -164,7 +166,7 @@ impl Screener {
 
     /// Returns `None` if `case` is not screened, or if `candidate` need not survive its failure.
     fn targets_of(&self, candidate: &Candidate, case: &Case) -> Option<&TimedTargets> {
-        let Trial::Screening(time) = case.trial else { return None };
+        let time = case.trial.time()?;
         match &case.failure {
             Some(name) => candidate.structure.failure(name).map(|_| &self.outage_targets[time]),
             None => self.normal_targets.get(time),
@@ -230,7 +232,11 @@ impl Screener {
         let mut source = |_: &str, wanted: &[CaseRun]| {
             runs.fetch(&case_runs.list(wanted.iter().map(|run| run.replication)))
         };
-        let mut evaluator = Evaluator::new(&targets.criteria, 1, self.judge());
+        let mut criteria = Cow::Borrowed(&targets.criteria);
+        if let Trial::QuietScreening { target, .. } = case.trial {
+            criteria.to_mut().count_minor_hours_in_full(target);
+        }
+        let mut evaluator = Evaluator::new(&criteria, 1, self.judge());
         evaluator.skip_inapplicable_checks(0, &case_runs.scenario);
         evaluator.settle_each_target();
         let first = self.first_runs(targets, case, effort);
@@ -263,7 +269,7 @@ impl Screener {
             .map(|metric| WindowedMetric { metric: metric.to_owned(), window: None });
         let mut wanted = Vec::new();
         for case in cases {
-            let time = if let Trial::Screening(time) = case.trial { time } else { 0 };
+            let time = case.trial.time().unwrap_or(0);
             let targets = &self.outage_targets[time];
             wanted.push((
                 targets.runs_with_probes(candidate, case.failure.as_deref(), &probes),
@@ -294,6 +300,6 @@ impl Screener {
     ) -> Result<Pilot, SearchError> {
         let results = self.screen(candidate, case, Effort::Pilot, runs)?.results;
         let targets = self.targets_of(candidate, case).expect("the candidate has the case");
-        Ok(Pilot { results, loads: targets.criteria.loads_with_lead_in.clone(), harm: [0.0; 2] })
+        Ok(Pilot::new(&targets.criteria, results, [0.0; 2]))
     }
 }

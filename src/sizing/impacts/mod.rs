@@ -263,7 +263,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             let harm = design.measurement(case).mean_harm(&runs);
             let scenario = design.scenario(case).expect("only valid cases are run");
             let results = Evaluator::measure(criteria, &scenario, runs);
-            pilots.push(Pilot { results, loads: criteria.loads_with_lead_in.clone(), harm });
+            pilots.push(Pilot::new(criteria, results, harm));
         }
         let mut choice = TimeChoice::new(&pilots);
         // The runs of the first time cover the peaks of the site without a failure.

@@ -377,6 +377,7 @@ impl<'c, R: AsRef<RunRow>> Evaluator<'c, R> {
             are_most_undelivered: self.criteria.checks[check].are_most_undelivered(runs),
             censoring: self.criteria.checks[check].censoring(runs),
             is_minor: self.criteria.checks[check].is_minor,
+            is_beside_batch: self.criteria.checks[check].is_beside_batch,
         }
     }
 

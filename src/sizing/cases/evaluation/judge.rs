@@ -51,6 +51,11 @@ pub(super) const AMPLE_SLACK: f64 = 0.5;
 const MINOR_CHECK_FAILURES: f64 = 2.0;
 const MINOR_CHECK_RUNS: usize = 60;
 
+/// These replace the two above if callers compete with a batch, since a quiet hour may then be the worst. A Poisson
+/// count with twice the permitted mean keeps ample slack with a probability of 0.2 %, instead of 9 %.
+const BESIDE_BATCH_FAILURES: f64 = 6.0;
+const BESIDE_BATCH_RUNS: usize = 300;
+
 /// A minor check is quiet if its target allows fewer failures than this in a run. No budget can prove it
 /// near its limit, so a passing value is met after `MIN_EXPECTED_FAILURES`. A Poisson count with twice the
 /// permitted mean passes that test with a probability of 1 %.
@@ -96,6 +101,8 @@ pub(super) struct Evidence<'c> {
     pub(super) censoring: Censoring,
     /// Whether the target is also judged at a time with far more faxes.
     pub(super) is_minor: bool,
+    /// Whether its calls compete with a batch.
+    pub(super) is_beside_batch: bool,
 }
 
 impl Evidence<'_> {
@@ -297,8 +304,13 @@ impl Judge {
                 || evidence.has_random_surges && (full_runs as f64) < MIN_DAYS && !is_final;
         let has_enough_runs =
             if evidence.slack() >= AMPLE_SLACK || evidence.estimate.value().is_none() {
-                evidence.allowed_failures() >= Some(MINOR_CHECK_FAILURES)
-                    || runs >= MINOR_CHECK_RUNS.min(judge.limit.most as usize)
+                let (enough_failures, enough_runs) = if evidence.is_beside_batch {
+                    (BESIDE_BATCH_FAILURES, BESIDE_BATCH_RUNS)
+                } else {
+                    (MINOR_CHECK_FAILURES, MINOR_CHECK_RUNS)
+                };
+                evidence.allowed_failures() >= Some(enough_failures)
+                    || runs >= enough_runs.min(judge.limit.most as usize)
             } else {
                 evidence.is_quiet()
                     && evidence.slack() >= 0.0

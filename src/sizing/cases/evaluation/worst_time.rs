@@ -4,6 +4,7 @@
 use super::judge::AMPLE_SLACK;
 use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::cases::criteria::Criteria;
 use crate::sizing::results::capacity::TargetResult;
 
 /// Enough runs to reveal a time at which three more faxes miss than a target allows.
@@ -17,11 +18,22 @@ pub(crate) struct Pilot {
     pub(crate) results: Vec<TargetResult>,
     /// The expected faxes of each target.
     pub(crate) loads: Vec<f64>,
+    /// The targets whose calls compete with a batch. Pilots may have too few callers to show a miss there.
+    pub(crate) targets_beside_batch: Vec<usize>,
     /// The mean undelivered faxes, and those plus the late ones.
     pub(crate) harm: [f64; 2],
 }
 
 impl Pilot {
+    pub(crate) fn new(criteria: &Criteria, results: Vec<TargetResult>, harm: [f64; 2]) -> Self {
+        Self {
+            results,
+            loads: criteria.loads_with_lead_in.clone(),
+            targets_beside_batch: criteria.targets_beside_batch(),
+            harm,
+        }
+    }
+
     /// Returns the slack of `target` if it may be missed at this time.
     fn doubtful_slack(&self, target: usize) -> Option<f64> {
         let TargetResult { applies, mean, slack, .. } = self.results[target];
@@ -44,7 +56,7 @@ impl TimeChoice {
     }
 
     /// Chooses the worst time for each target, or its busiest if it is clearly met at all, and the
-    /// most harmful times.
+    /// most harmful times. A time at which callers compete with a batch is always in doubt.
     pub(crate) fn new(pilots: &[Pilot]) -> Self {
         let mut choice = Self::default();
         let times = 0..pilots.len();
@@ -60,6 +72,11 @@ impl TimeChoice {
             // A quiet time may look worst by chance, and then be met.
             let others = doubtful.iter().skip(1).map(|&(time, _)| time).chain(busiest);
             choice.doubtful.extend(others.map(|time| (time, target)));
+        }
+        for (time, pilot) in pilots.iter().enumerate() {
+            let targets = pilot.targets_beside_batch.iter().copied();
+            let applicable = targets.filter(|&target| pilot.results[target].applies);
+            choice.doubtful.extend(applicable.map(|target| (time, target)));
         }
         for kind in [0, 1] {
             let harm = |time: usize| pilots[time].harm[kind];

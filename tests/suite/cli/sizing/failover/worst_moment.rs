@@ -353,6 +353,25 @@ fn of_two_equal_hours_the_one_with_calls_in_progress_is_judged() {
     );
 }
 
+/// Without `office`, two callers an hour meet a batch on `hall`, which leaves them only its reserved lines. With calls of
+/// about a minute, Erlang B gives 3 % of busy signals for one line, and 0.05 % for two. The limit is 1 %.
+#[test]
+#[ignore = "needs many runs to see a few callers"]
+fn callers_in_a_quiet_hour_are_judged_beside_a_batch() {
+    let path = repository().join("tests/fixtures/verdicts/quiet-callers.toml");
+    let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
+    for (lines, reserved, verdict) in [(4, 1, "missed"), (5, 2, "met")] {
+        let command = format!(
+            "failover office.toml --json --part office {NO_REMEDIES} --set servers.hall.lines={lines} \
+             --set servers.hall.incoming-only={reserved}"
+        );
+        let findings = dir.faxsim(&command).json();
+        let calls = &findings["failures"][0]["targets"][0];
+        assert_eq!(calls["metric"], "calls.incoming.answered");
+        assert_eq!(calls["verdict"], verdict, "{calls}");
+    }
+}
+
 /// Rendering spreads the storing of a batch over minutes, while its first faxes already go out.
 #[test]
 fn a_disk_fails_when_it_holds_most_of_a_batch() {
