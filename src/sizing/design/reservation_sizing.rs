@@ -7,9 +7,13 @@ use super::acceptance::Tolerance;
 use super::actions::Action;
 use super::candidate::{Candidate, SizeGroup, Structure};
 use super::sizing::MIN_SAVING;
-use super::{Search, SearchError, reservations};
+use super::{COST_REDUCTION_FAXES, Search, SearchError, reservations};
 use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::sizing::results::proposal::{ChangeKind, Item, Miss};
+
+/// The faxes by which this step may exceed the budget of the search. It comes after the alternatives, which can
+/// spend all of that, but it often saves more than they do, and with fewer runs.
+const EXTRA_FAXES: f64 = COST_REDUCTION_FAXES / 3.0;
 
 /// The lines or channels that a design keeps for callers, by the name of their part.
 type Reservations = CompactMap<String, (Item, u32)>;
@@ -61,7 +65,7 @@ impl Search<'_, '_> {
             let mut counts = 0..smaller.size_of(group);
             let mut count =
                 present.get(&group.parts[0]).map_or(0, |&(_, count)| count).min(counts.end - 1);
-            while !counts.is_empty() && !self.must_stop_reducing_cost() {
+            while !counts.is_empty() && !self.must_stop_sizing_reservations() {
                 let mut changed = present.clone();
                 changed.extend(group.parts.iter().map(|part| (part.clone(), (group.item, count))));
                 let candidate = self.reserving(&smaller, &changed);
@@ -87,6 +91,12 @@ impl Search<'_, '_> {
             }
         }
         Ok(None)
+    }
+
+    fn must_stop_sizing_reservations(&mut self) -> bool {
+        let is_spent = self.runs.budget.remaining() + EXTRA_FAXES <= 0.0;
+        self.is_cut_short |= is_spent;
+        is_spent
     }
 
     /// Returns the first miss of `candidate` in the binding cases, or else any harm to voice calls.
