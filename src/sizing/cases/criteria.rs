@@ -91,6 +91,7 @@ impl Period {
 
 /// One target in one time window.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct TargetCheck {
     /// The index of the target in `Criteria::claims`.
     pub(crate) target: usize,
