@@ -334,6 +334,7 @@ impl Criteria {
     pub(crate) fn targets_beside_batch(&self) -> Vec<usize> {
         let checks = self.checks.iter().filter(|check| check.is_beside_batch);
         let mut targets: Vec<_> = checks.map(|check| check.target).collect();
+        targets.sort_unstable();
         targets.dedup();
         targets
     }

@@ -2,7 +2,6 @@
 //! what is not needed.
 
 use std::rc::Rc;
-use std::slice;
 
 use super::acceptance::Tolerance;
 use super::actions::{Action, without};
@@ -70,9 +69,6 @@ impl Search<'_, '_> {
         missed: &[Case],
         screened_cost: f64,
     ) -> Result<CheapenedDesign, SearchError> {
-        if let Some(fixed) = self.fix_by_one_step(last, missed)? {
-            return self.without_needless_settings(&fixed);
-        }
         let enlarged = self.repair_and_enlarge(last, missed)?;
         let enlarged_cost = enlarged.design.cost(&self.prices);
         if enlarged_cost > screened_cost {
@@ -83,48 +79,6 @@ impl Search<'_, '_> {
             }
         }
         Ok(enlarged)
-    }
-
-    /// Returns the `last` design with the settings that it has dropped, and with at most one group a size larger,
-    /// if short runs show that this cures the `missed` cases. Enlarging all parts would undo the savings so far.
-    fn fix_by_one_step(
-        &mut self,
-        last: &CheapenedDesign,
-        missed: &[Case],
-    ) -> Result<Option<Candidate>, SearchError> {
-        if missed.iter().any(Case::needs_confirmation) {
-            return Ok(None);
-        }
-        let structure = &last.with_all_settings;
-        let restored = last.design.with_structure(structure);
-        let mut candidates = vec![restored.clone()];
-        for group in &structure.groups {
-            candidates.push(restored.resized(slice::from_ref(group), restored.size_of(group) + 1));
-        }
-        candidates.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
-        let ample = self.ample(structure);
-        let missed = distinct_cases(missed, structure);
-        let binding = self.binding.of(structure);
-        for candidate in candidates {
-            if self.meets_all(&candidate, &missed)?
-                && self
-                    .first_rejection(&candidate, &ample, &binding, Tolerance::Promising)?
-                    .is_none()
-                && self.harm_to_voice(&candidate)?.is_none()
-            {
-                return Ok(Some(candidate));
-            }
-        }
-        Ok(None)
-    }
-
-    fn meets_all(&mut self, candidate: &Candidate, cases: &[Case]) -> Result<bool, SearchError> {
-        for case in cases {
-            if !self.unmet(candidate, case)?.is_empty() {
-                return Ok(false);
-            }
-        }
-        Ok(true)
     }
 
     fn repair_and_enlarge(

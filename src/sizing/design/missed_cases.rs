@@ -164,8 +164,7 @@ impl Search<'_, '_> {
     }
 
     /// Returns the case that will keep other designs from missing `target` as `design` has in confirmation.
-    /// That is the `screened` one, unless screening has overlooked the miss. Only if it does so even with the quiet
-    /// hours counted in full do later candidates need the many runs of confirmation.
+    /// That is the `screened` one, unless screening has overlooked the miss.
     fn case_to_bind(
         &mut self,
         design: &Candidate,
@@ -179,9 +178,6 @@ impl Search<'_, '_> {
             let ample = Candidate::new(&design.structure, self.ample_size);
             if is_new && !is_met(&results[target]) || self.misses(&ample, &case, target)? {
                 return Ok(Some(case));
-            }
-            if let Some(quiet) = self.missed_in_quiet_hours(design, &case, target)? {
-                return Ok(Some(quiet));
             }
         }
         let confirmed = Case { failure: failure.cloned(), trial: Trial::Confirmation };

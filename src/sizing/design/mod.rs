@@ -77,7 +77,7 @@ use crate::sizing::results::proposal::{ChangeKind, Item, Miss, PriceList, Propos
 const MAX_ROUNDS: usize = 16;
 
 /// The faxes that the search may simulate after its first design has passed the screening, before it stops
-/// looking for cheaper ones.
+/// looking for cheaper ones. Only `reservation_sizing` may exceed them, by a third.
 const COST_REDUCTION_FAXES: f64 = 3_000_000.0;
 
 #[derive(Debug, thiserror::Error)]
