@@ -7,11 +7,14 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::FailoverRequest;
+use crate::base::units::{Span, Time};
 use crate::record::sizing::TargetVerdict;
+use crate::record::window::Window;
 use crate::scenario::{Overrides, Scenario, parse};
 use crate::sizing::capacity::tests::erlang::{
     ErlangRuns, blocking_target, erlang_b, limit_that_needs, lines_for, loss_site,
 };
+use crate::sizing::cases::criteria::{Criteria, Period, Targets};
 use crate::sizing::design::propose;
 use crate::sizing::impacts::{FailoverDesign, analyse};
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding, Impact};
@@ -217,4 +220,32 @@ fn only_trunk_gets_a_second_one_unless_trunks_are_kept() {
     let kept = loss_site(5.0, &format!("{parts}\ndesign.keep = ['trunks']"));
     let (proposal, site) = proposal_for(0, &kept, request);
     assert_eq!((verdict_of(&proposal), site.trunks.len()), (Some(TargetVerdict::No), 1));
+}
+
+/// A steady flow is no batch, however many faxes it has.
+#[test]
+fn callers_compete_with_a_batch_of_ten_faxes_only_when_it_is_due() {
+    let mut rng = ChaCha8Rng::seed_from_u64(0);
+    for batch in 2..=50 {
+        let batch_hour: u64 = rng.random_range(1..10);
+        let (callers, senders) = (rng.random_range(1..40), rng.random_range(1..50_000));
+        let site = format!(
+            "equipment = '1993'\nstart = 'Mon 00:00'\nlength = '12 h'\n\
+             servers.fax.lines = 4\nfacsimiles.remote.lines = 1000\n\
+             documents.letter.pages = ['itu1']\n\
+             [[traffic]]\nfrom = 'remote'\nrate = '{callers} /h'\n\
+             [[traffic]]\nrate = '{senders} /h'\n\
+             [[traffic]]\nat = ['{batch_hour:02}:00']\nbatch = {batch}\n"
+        );
+        let loaded = parse("office.toml", &site, &Overrides::default()).unwrap();
+        let claims = ["outgoing.delivery_time.p95 <= 1 h", "calls.incoming.answered >= 99 %"];
+        let targets = Targets::new(claims.map(|claim| loaded.claim(claim).unwrap()).into());
+        for hour in 0..11 {
+            let from = Time::ZERO + Span::from_secs(3_600 * hour);
+            let outage = Period::Outage(Window { from, until: from + Span::from_secs(3_600) });
+            let criteria = Criteria::new(&loaded.scenario, &targets, outage);
+            let expected = if hour == batch_hour && batch >= 10 { vec![1] } else { Vec::new() };
+            assert_eq!(criteria.targets_beside_batch(), expected, "hour {hour} of\n{site}");
+        }
+    }
 }
