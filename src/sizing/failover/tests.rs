@@ -228,13 +228,14 @@ fn callers_compete_with_a_batch_of_ten_faxes_only_when_it_is_due() {
     let mut rng = ChaCha8Rng::seed_from_u64(0);
     for batch in 2..=50 {
         let batch_hour: u64 = rng.random_range(1..10);
-        let (callers, senders) = (rng.random_range(1..40), rng.random_range(1..50_000));
+        let incoming_rate = rng.random_range(1..40);
+        let outgoing_rate = rng.random_range(1..50_000);
         let site = format!(
             "equipment = '1993'\nstart = 'Mon 00:00'\nlength = '12 h'\n\
              servers.fax.lines = 4\nfacsimiles.remote.lines = 1000\n\
              documents.letter.pages = ['itu1']\n\
-             [[traffic]]\nfrom = 'remote'\nrate = '{callers} /h'\n\
-             [[traffic]]\nrate = '{senders} /h'\n\
+             [[traffic]]\nfrom = 'remote'\nrate = '{incoming_rate} /h'\n\
+             [[traffic]]\nrate = '{outgoing_rate} /h'\n\
              [[traffic]]\nat = ['{batch_hour:02}:00']\nbatch = {batch}\n"
         );
         let loaded = parse("office.toml", &site, &Overrides::default()).unwrap();
