@@ -68,7 +68,7 @@ pub(crate) fn figures(depths: &[u32]) -> Vec<Chart> {
     }]
 }
 
-/// Renders the page. `depths` is as for [`write_depths_csv`], and `files` are the names of the files written beside it.
+/// Renders the page. `depths` is as for `write_depths_csv`, and `files` are the names of the files written beside it.
 pub fn html(
     search: &SearchSummary<'_>,
     violations: &[ViolationReport],

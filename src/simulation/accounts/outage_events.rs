@@ -1,4 +1,4 @@
-//! Enters the events of a run in the [`OutageBook`](super::outage_book::OutageBook).
+//! Enters the events of a run in the [`OutageBook`].
 
 use smallvec::SmallVec;
 
